@@ -22,6 +22,9 @@ async function open(machine: AnyStateMachine, options: object = { historyMs: 60_
   return entities({ system, name: 'claim', machine, ...options });
 }
 
+/** The machines take their context from the input. */
+const inputs = [{}];
+
 const effects: string[] = [];
 const claimWith = ({ role = 'manager', paying = 'paying', delay = 1, fee = 0 } = {}): AnyStateMachine =>
   createMachine({
@@ -59,11 +62,14 @@ it('repeats events, results and timers across a migration, without effects or wr
   effects.length = 0;
   const migrate = { 1: { states: { paying: 'sending' }, delays: { 1: 9 } } };
   const renamed = claimWith({ paying: 'sending', delay: 9 });
-  expect(await checkUpgrade(claimWith(), renamed, { version: 2, migrate, entities: claims })).toMatchObject({
+  expect(await checkUpgrade(claimWith(), renamed, { version: 2, migrate, entities: claims, inputs })).toMatchObject({
     ...{ entities: 1, withHistory: 1, senders: ['claim'], different: [], unchecked: [] },
     steps: { same: 5 },
   });
-  const { different } = await checkUpgrade(claimWith(), claimWith({ role: 'clerk', fee: 1 }), { entities: claims });
+  const { different } = await checkUpgrade(claimWith(), claimWith({ role: 'clerk', fee: 1 }), {
+    entities: claims,
+    inputs,
+  });
   expect(different).toMatchObject([
     { cause: 'APPROVE was refused, and would be taken', ids: ['1'], example: { sequence: 2 } },
     { cause: 'APPROVE was taken, and would be refused' },
@@ -108,7 +114,10 @@ it.each<[string, object, object, string]>([
   await locks.get('1').create({ password: 'first' });
   await Promise.allSettled([locks.get('1').send({ type: 'GO', password: 'second' })]);
   await locks.get('1').send({ type: 'OTHER' });
-  const { steps, different, unchecked } = await checkUpgrade(lockWith(old), lockWith(next), { entities: locks });
+  const { steps, different, unchecked } = await checkUpgrade(lockWith(old), lockWith(next), {
+    entities: locks,
+    inputs,
+  });
   expect([...different, ...unchecked].map(({ cause }) => cause).join() || 'same').toContain(expected);
   expect(steps.same).toBe(expected === 'same' ? 3 : 2);
 });
@@ -116,12 +125,14 @@ it.each<[string, object, object, string]>([
 it('groups the entities that would not restore, and can be cancelled', async () => {
   const old = lockWith({ target: 'b' });
   const locks = await open(old, {});
-  await expect(checkUpgrade(old, old, { entities: locks })).rejects.toMatchObject({ code: 'UPGRADE_UNCHECKED' });
+  await expect(checkUpgrade(old, old, { entities: locks, inputs })).rejects.toMatchObject({
+    code: 'UPGRADE_UNCHECKED',
+  });
   await expect(checkUpgrade(old, old, { entities: undefined as never })).rejects.toThrow('"entities" is invalid');
   await Promise.all(Array.from({ length: 102 }, (_, id) => locks.get(`${id}`).create({})));
   for (const id of ['0', '99']) await locks.get(id).send({ type: 'GO' });
   await expect(
-    checkUpgrade(old, createMachine({ initial: 'a', states: { a: {} } }), { entities: locks }),
+    checkUpgrade(old, createMachine({ initial: 'a', states: { a: {} } }), { entities: locks, inputs }),
   ).rejects.toMatchObject({
     code: 'UPGRADE_FAILED',
     details: { report: { entities: 102, withHistory: 0, unrestorable: [{ count: 2, ids: ['0', '99'] }] } },
@@ -160,7 +171,7 @@ it.each([
   await locks.get('1').create({});
   await locks.get('1').send({ type: 'GO' });
   const migrate = { 1: { context: ({ n }: { n: number }) => ({ n: n * 100 }) } };
-  const { different, unchecked } = await checkUpgrade(old, next, { version: 2, migrate, entities: locks });
+  const { different, unchecked } = await checkUpgrade(old, next, { version: 2, migrate, entities: locks, inputs });
   expect([different[0]?.example?.detail, unchecked]).toEqual([detail, []]);
 });
 
@@ -169,7 +180,7 @@ it('finds a difference in a renamed state', async () => {
   await claims.get('1').create({});
   await claims.get('1').send({ type: 'APPROVE' }, { by: 'manager' });
   await claims.get('1').waitFor(({ status }) => status === 'done', { timeoutMs: 20_000 });
-  const options = { version: 2, migrate: { 1: { states: { paying: 'sending' } } }, entities: claims };
+  const options = { version: 2, migrate: { 1: { states: { paying: 'sending' } } }, entities: claims, inputs };
   const { steps } = await checkUpgrade(claimWith(), claimWith({ paying: 'sending', fee: 1 }), options);
   expect(steps).toMatchObject({ different: 1, unchecked: 0 });
 });
@@ -184,7 +195,9 @@ it.each<[string, (context: Args['context']) => unknown, string]>([
   const locks = await open(lock, { redact: ['bank'] });
   await locks.get('1').create({ password: 'LEAK'.repeat(20), bank: { number: 'LEAK' } });
   const migrate = { 1: { context: (old: Args['context']) => ({ ...old, n: read(old) }) } };
-  const error = await checkUpgrade(lock, lock, { version: 2, migrate, entities: locks }).catch((thrown) => thrown);
+  const error = await checkUpgrade(lock, lock, { version: 2, migrate, entities: locks, inputs }).catch(
+    (thrown) => thrown,
+  );
   expect(error.message).toContain(expected);
   expect(error.stack + JSON.stringify(error.details)).not.toContain('LEAK');
 });
@@ -203,7 +216,12 @@ it('lists the values that a migration leaves unconverted, and repeats steps with
   await claims.get('1').send({ type: 'ADD', n: 4 });
   const cents = (old: AnyEventObject) => ({ ...old, n: 100 * old.n });
   const check = (rest: object) =>
-    checkUpgrade(machine, machine, { version: 2, migrate: { 1: { context: cents, ...rest } }, entities: claims });
+    checkUpgrade(machine, machine, {
+      version: 2,
+      migrate: { 1: { context: cents, ...rest } },
+      entities: claims,
+      inputs,
+    });
   expect((await check({})).unconverted).toMatchObject([
     { cause: 'the input of "charge"' },
     { cause: 'the delayed event ADD' },
@@ -211,7 +229,7 @@ it('lists the values that a migration leaves unconverted, and repeats steps with
   const complete = await check({ input: cents, events: { ADD: cents }, actors: { charge: { input: cents } } });
   expect(complete).toMatchObject({ unconverted: [], steps: { same: 2 } });
   const migrate = { 1: { context: cents }, 2: { events: { ADD: Object }, actors: { charge: { input: Object } } } };
-  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims });
+  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims, inputs });
   expect(later.unconverted).toMatchObject([
     { cause: 'the context of the machine' },
     { cause: 'the input of "charge"' },
@@ -229,12 +247,17 @@ it('checks the unsent and kept messages in both directions', async () => {
   for (const each of [claims, payers]) await each.get('1').create();
   await expect.poll(async () => (await payers.get('1').getSnapshot())?.waiting?.unsent, { timeout: 20_000 }).toBe(0);
   const check = (events = {}) =>
-    checkUpgrade(machine, machine, { version: 2, migrate: { 1: { context: Object, events } }, entities: claims });
+    checkUpgrade(machine, machine, {
+      version: 2,
+      migrate: { 1: { context: Object, events } },
+      entities: claims,
+      inputs,
+    });
   const [unsent, kept] = ['closed', 'claim'].map((to) => ({ cause: `the message ADD to "${to}"`, ids: ['2'] }));
   expect((await check()).unconverted).toMatchObject([unsent, kept]);
   expect((await check({ ADD: Object })).unconverted).toMatchObject([unsent]);
   const migrate = { 1: { context: Object }, 2: { context: Object, events: { ADD: Object } } };
-  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims });
+  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims, inputs });
   expect(later.unconverted).toMatchObject([unsent, kept]);
   await expect(check({ ADD() {} })).rejects.toThrow('cannot be migrated from version 1');
 });

@@ -148,8 +148,8 @@ it('logs a stored delayed event that the machine has never handled', async () =>
 it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, string?]>([
   ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), 'gives NaN for cents'],
   ['loses a number in a nested field', (old) => ({ note: 'a', cents: { net: +old.prise } }), 'gives NaN for cents.net'],
-  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise })],
-  ['resets a field, and drops another', () => ({ note: 'a', cents: undefined })],
+  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), '"price" has gone'],
+  ['resets a field, and drops another', () => ({ note: 'a', cents: null })],
   ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price })],
   ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined })],
 ])('both checks judge a migration that %s', async (_, context, failure = '') => {

@@ -6,7 +6,7 @@ import { createMemoryStorage, createSystem, createVirtualClock, type Migration }
 import { checkUpgrade } from '@synod/testgen';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type AnyStateMachine, cancel, enqueueActions, raise, sendTo, setup } from 'xstate';
+import { type AnyStateMachine, assign, cancel, createActor, enqueueActions, raise, sendTo, setup } from 'xstate';
 
 const DAY = 86_400_000;
 const END = Date.parse('2100-01-01');
@@ -183,6 +183,36 @@ describe('a renamed field', () => {
     await expect(checkUpgrade(nested('hidden'), nested('isPrivate'), { entities: kind })).rejects.toThrow(text);
   });
 
+  const setting = (fields: object): AnyStateMachine =>
+    setup({}).createMachine({ context: { notes: [] }, on: { SET: { actions: assign(fields) } } });
+
+  it.each<[string, (flag: string) => object, string]>([
+    ['that a step sets', (flag) => ({ [flag]: true }), ''],
+    ['in the items of a list', (flag) => ({ notes: [{ text: 'diary', [flag]: true }] }), 'notes.*.'],
+  ])('%s fails both kinds of check, until a migration converts it', async (_, fieldsWith, owner) => {
+    const before = setting(fieldsWith('hidden'));
+    const after = setting(fieldsWith('isPrivate'));
+    const text = `"${owner}hidden" has gone, and "${owner}isPrivate" has appeared`;
+    const { kind } = await open(before);
+    await kind.get('ann').send({ type: 'SET' });
+    expect(() => checkUpgrade(before, after)).toThrow(text);
+    await expect(checkUpgrade(before, after, { entities: kind })).rejects.toThrow(text);
+    const context = (old: object) => JSON.parse(JSON.stringify(old).replaceAll('hidden', 'isPrivate'));
+    for (const migration of [{ context }, { drops: [`${owner}hidden`] }]) {
+      expect(checkUpgrade(before, after, by(migration)).snapshots).toBe(2);
+      expect(await checkUpgrade(before, after, { ...by(migration), entities: kind })).toMatchObject({ entities: 1 });
+    }
+    expect(checkUpgrade(before, setting({ ...fieldsWith('hidden'), tip: 1 })).snapshots).toBe(2);
+  });
+
+  it('is unchecked if the context is an input of which nothing is known', async () => {
+    const passing = () => holding(({ input = {} }) => input);
+    const error = { code: 'UPGRADE_UNCHECKED', message: expect.stringContaining('inputs') };
+    expect(() => checkUpgrade(passing(), passing())).toThrow(expect.objectContaining(error));
+    const { kind } = await open(passing());
+    await expect(checkUpgrade(passing(), passing(), { entities: kind })).rejects.toMatchObject(error);
+  });
+
   const spreading = (schemas = {}): AnyStateMachine =>
     setup({ schemas }).createMachine({ context: ({ input }) => ({ text: '', ...input }) });
 
@@ -199,6 +229,14 @@ describe('a renamed field', () => {
     await expect(check({ isPrivate: true })).rejects.toThrow('lacks isPrivate');
     expect(await check({ coupon: 'X' }, {})).toMatchObject({ unrestorable: [] });
   });
+});
+
+it('a new nested field fails only for a snapshot that has no names of fields', async () => {
+  const before = chart({}, { context: { price: { tax: 1 } } });
+  const after = chart({}, { context: { price: { tax: 1, fee: 0 } } });
+  expect(await listed('added', before, after, {})).toEqual(['the context field "price.fee"']);
+  const rows = [{ id: 1, snapshot: createActor(before).getPersistedSnapshot() }];
+  await expect(checkUpgrade(before, after, { rows })).rejects.toThrow('lacks price.fee');
 });
 
 it('added has a default of the schema', async () => {

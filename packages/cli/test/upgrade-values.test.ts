@@ -37,7 +37,8 @@ describe('a machine whose delay comes from its input', () => {
   ])('passes unchanged, with the input %j', async (input, context, due) => {
     const machine = renewing(context, due);
     const kind = await storedBy(machine, input);
-    for (const options of [{}, { inputs: [input] }]) {
+    const isOpen = context({ input } as never) === input;
+    for (const options of isOpen ? [{ inputs: [input] }] : [{}, { inputs: [input] }]) {
       expect(await checkUpgrade(machine, machine, { ...options, entities: kind })).toMatchObject({ entities: 1 });
       expect(checkUpgrade(machine, machine, options)).toMatchObject({ states: ['a', 'b'], unchecked: [] });
     }
@@ -51,7 +52,7 @@ describe('a machine whose delay comes from its input', () => {
     const invalid = renewing(context, ({ context }) => context.end * DAY, 'later');
     const options = { ...by({ delays: { due: 'later' } }), entities: kind };
     await expect(checkUpgrade(before, invalid, options)).rejects.toThrow('NaN');
-    const wider = renewing(({ input }) => ({ end: input.end, currency: 'EUR' }), due);
+    const wider = renewing(({ input }) => ({ end: input.end, currency: input.currency ?? 'EUR' }), due);
     await expect(checkUpgrade(before, wider, { entities: kind })).rejects.toThrow('lacks currency');
     expect(() => checkUpgrade(before, wider)).toThrow('lacks currency');
   });
@@ -110,5 +111,7 @@ it('the check of stored entities gives a migration the fields that were dropped'
   await kind.migrateAll();
   const strict = chart(({ input }) => input, {}, { schemas: { context: v.object({ credit: v.literal(42) }) } });
   const migrate: Record<number, Migration> = { 1: wipe, 2: { recover: (_, dropped) => ({ ...dropped[1] }) } };
-  expect(await checkUpgrade(machine, strict, { version: 3, migrate, entities: kind })).toMatchObject({ entities: 1 });
+  expect(
+    await checkUpgrade(machine, strict, { version: 3, migrate, entities: kind, inputs: [{ credit: 42 }] }),
+  ).toMatchObject({ entities: 1 });
 });

@@ -160,14 +160,14 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
   });
 });
 
-test.each(STORES.filter((kind) => kind !== 'replicated'))('the command warns of earlier versions: %s', async (kind) => {
+test.each(STORES.filter((kind) => kind !== 'replicated'))('the command names earlier versions: %s', async (kind) => {
   const { deploy, restart, pool, system } = await deployments(kind);
   await put(await deploy(flat('cart')), { 1: 'cart' });
   await put(await deploy(flat('bag'), { version: 2, migrate: { 1: { states: { cart: 'bag' } } } }), { 2: 'bag' });
   await restart();
   const access = pool ? postgresAccess(system(), pool) : await localAccess(system(), '');
   const warnings = (query: EntityListQuery) => openKind(access, 'order', (stored) => warningsOf(stored, query));
-  expect(await warnings({ state: 'bag' })).toEqual([expect.stringContaining('incomplete: 1 of')]);
+  expect(await warnings({ state: 'bag' })).toEqual([expect.stringContaining('the stored states and fields. For 1 of')]);
   expect(await warnings({ status: 'active' })).toEqual([]);
 });
 
@@ -331,7 +331,7 @@ describe('on a store with an unknown order of ids', () => {
     const rows = [{ states: ['bag'] }, { states: ['bag'] }];
     expect(await ask('counts')).toMatchObject({ result: { states: [{ path: 'bag', count: 2 }, { path: 'paid' }] } });
     expect(await ask('search', { filter: { state: 'bag' } })).toMatchObject({ result: rows });
-    const { result } = await ask('search', { filter: { where: [['euros', '1']] } });
+    const { result } = Object(await ask('search', { filter: { where: [['euros', '1']] } }));
     expect(result.map(({ fields }: { fields: object }) => fields)).toEqual(Array(3).fill({ euros: 1 }));
   });
 });

@@ -4,7 +4,7 @@ import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
-import { entities } from '../src/index.ts';
+import { type Entities, entities } from '../src/index.ts';
 import { serveEntities } from '../src/web/server/index.ts';
 
 /** Stores an actor of `before` that has taken `TAG`, and returns its context after an event in `after`. */
@@ -115,23 +115,37 @@ describe.each([
   const gaining = (more: (input: Given['input']) => object) =>
     note(({ input }: Given) => ({ owner: input.owner, ...more(input) }));
 
-  test('gets the empty value of a field that a function as context has gained', async () => {
-    const before = gaining(() => ({}));
-    const after = gaining((input) => ({
-      tip: 0,
-      tags: input.tags ?? [],
-      coupon: input.coupon,
-      ...(input.gift ? { wrap: 'red' } : {}),
-    }));
-    expect(await upgrade(before, after)).toEqual({ owner: 'ann', tip: 0, tags: [] });
+  test('gets the constants that a function as context has gained', async () => {
+    const constants = { tip: 0, currency: 'EUR', retries: 3, notifies: true, stats: { likes: [] } };
+    const before = gaining((input) => ({ name: Object(input.author).name.trim() }));
+    const after = gaining((input) => ({ name: Object(input.author).name?.trim(), ...constants }));
+    expect(await upgrade(before, after)).toEqual({ owner: 'ann', name: 'Ann', ...constants });
+    const spread = (more: object) => note(({ input }: Given) => ({ ...input, ...more }));
+    expect(await upgrade(spread({}), spread({ fee: 0 }))).toEqual({ ...NOTE, fee: 0 });
   });
 
-  test('waits for any other value, which may depend on its input', async () => {
+  test('goes on without a new field that depends on the input, the time or chance', async () => {
+    const after = gaining((input) => ({
+      coupon: input.coupon ?? 'none',
+      isPublic: input.hidden !== true,
+      isOpen: input.owner !== 'ann',
+      tags: [...(input.tags ?? [])],
+      ...(input.gift ? { wrap: 'red' } : {}),
+      year: new Date().getFullYear(),
+      isInTrial: Math.random() < 0.5,
+    }));
     const before = gaining(() => ({}));
-    const after = gaining((input) => ({ isPublic: input.hidden !== true }));
-    await expect(upgrade(before, after)).rejects.toThrow('its context lacks isPublic, which is new');
-    const context = (old: object) => ({ ...old, isPublic: false });
-    expect(await upgrade(before, after, to2({ context }))).toEqual({ owner: 'ann', isPublic: false });
+    expect(await upgrade(before, after)).toEqual({ owner: 'ann' });
+  });
+
+  test.each([
+    ['an object', (context: object) => context],
+    ['a function', (context: object) => () => context],
+  ])('gets a new nested field of %s, but none that a step has deleted', async (_, given) => {
+    const TAG = { actions: assign({ price: { tax: 2 }, stock: { milk: 1 }, share: null }) };
+    const before = note(given({ price: { tax: 1, rebate: 1 }, stock: { tea: 1 }, share: {} }), TAG);
+    const after = note(given({ price: { tax: 1, rebate: 1, fee: 0 }, stock: { tea: 1, 7: 1 }, share: { to: [] } }));
+    expect(await upgrade(before, after)).toEqual({ price: { tax: 2, fee: 0 }, stock: { milk: 1 }, share: null });
   });
 
   test('waits if the entry of its version is missing before an empty one', async () => {
@@ -155,6 +169,21 @@ describe.each([
     const context = ({ hidden, ...rest }: typeof NOTE) => ({ ...rest, isPrivate: hidden });
     const after = note({ owner: '', isPrivate: false, tip: 0 });
     expect(await upgrade(hidden, after, to2({ context }))).toEqual({ owner: 'ann', isPrivate: true, tip: 0 });
+  });
+
+  test('waits if a migration forgets one of two renamed fields, or misspells it', async () => {
+    const after = note({ author: '', isPrivate: false, tip: 0 });
+    const forgetting = { context: ({ owner }: typeof NOTE) => ({ author: owner, tip: 0 }), drops: ['owner'] };
+    await expect(upgrade(hidden, after, to2(forgetting))).rejects.toThrow(RENAMED);
+    const misspelling = { context: ({ hiden, ...rest }: Given['input']) => ({ ...rest, isPrivate: hiden }) };
+    await expect(upgrade(hidden, renamed, to2(misspelling))).rejects.toThrow(RENAMED);
+  });
+
+  test('goes on if drops names the object that had the field, and another is new', async () => {
+    const context = ({ settings, ...rest }: Given['input']) => ({ ...rest, isPrivate: Object(settings).hidden });
+    const after = note({ owner: '', isPrivate: false, tip: 0 });
+    const migrated = await upgrade(nested({ hidden: true }), after, to2({ context, drops: ['settings'] }));
+    expect(migrated).toEqual({ owner: 'ann', isPrivate: true, tip: 0 });
   });
 
   test('goes on if a field is only added or only removed', async () => {
@@ -236,6 +265,22 @@ test.each([
   if (type === 'final') return;
   await expect(notes.get('1').send({ type: 'READ' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
   expect((await api(new Request('http://localhost/notes/1'))).status).toBe(409);
+});
+
+test.each(['atomic', 'final'])('a removed field is forgotten after migrateAll, in a state that is %s', async (type) => {
+  const start = systems();
+  async function release(context: object, work: (notes: Entities<AnyStateMachine>) => Promise<unknown>) {
+    const system = await start();
+    const machine: AnyStateMachine = createMachine({ context, initial: 'a', states: { a: { type } } } as never);
+    const result = await work(await entities({ system, name: 'note', machine, shards: 1 }));
+    await system.shutdown();
+    return result;
+  }
+  await release({ a: 1, b: 2 }, (notes) => notes.get('1').create());
+  expect(await release({ a: 1 }, (notes) => notes.migrateAll())).toMatchObject({ migrated: 1 });
+  expect(await release({ a: 1 }, (notes) => notes.migrateAll())).toMatchObject({ migrated: 0 });
+  const snapshot = await release({ a: 1, tags: [] }, (notes) => notes.get('1').getSnapshot());
+  expect(snapshot).toMatchObject({ error: undefined, context: { tags: [] } });
 });
 
 function depthOf(input: { next?: object }): number {

@@ -272,3 +272,17 @@ it.each([true, false])('checkUpgrade compares the steps of a schedule with catch
   const changed = chart({ ...job.config, states }, job.implementations);
   expect((await check(changed)).steps).toMatchObject({ same: 3, different: 2, unchecked: 0 });
 });
+
+describe.each([{}, { version: 2 }])('an edited cron, with %j', (versions) => {
+  const editedTo = (hour: number) => jobOf(false, { delays: { nightly: nightly(false, hour) } });
+
+  it.each([2, 4])('runs once a night, at %i o’clock', async (hour) => {
+    const app = startApp();
+    await (await app.deploy(jobOf(false))).get('1').create();
+    const jobs = await app.deploy(editedTo(hour), 0, versions);
+    await app.clock.advance(3.5 * HOUR);
+    expect((await jobs.summary()).overdue.count).toBe(0);
+    await app.clock.advance(DAY + 2 * HOUR);
+    expect(await runsOf(jobs)).toEqual([hour, 24 + hour]);
+  });
+});

@@ -53,7 +53,8 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
       typeof timeZone === 'function' ? timeZone(args) : timeZone,
       now,
     );
-  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, catchUp, doubtOf }));
+  const isFixed = typeof expression === 'string' && typeof timeZone === 'string';
+  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, isFixed, catchUp, doubtOf }));
 }
 
 const invalid = (why: string, cause?: unknown) =>

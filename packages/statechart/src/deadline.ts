@@ -14,6 +14,8 @@ export interface DueAt<TArguments> {
   /** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
   (args: TArguments, now: number): number;
   readonly isSchedule?: true;
+  /** Whether a schedule does not depend on the context. */
+  readonly isFixed?: boolean;
   readonly catchUp?: boolean;
   /** Describes a likely mistake in an expression that comes from the context. */
   doubtOf?(args: TArguments): string | undefined;

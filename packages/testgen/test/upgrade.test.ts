@@ -30,8 +30,7 @@ describe('checkUpgrade', () => {
 
   it('reports each mismatch with the steps that lead to it', () => {
     const check = () => checkUpgrade(order(), changed, { version: 2 });
-    for (const text of [/At the start: .*"cart"/, /PAY.*xstate.after.1000/, /"sent"/, /lacks discount/])
-      expect(check).toThrow(text);
+    for (const text of [/At the start: .*"cart"/, /PAY.*xstate.after.1000/, /"sent"/]) expect(check).toThrow(text);
   });
 
   it('passes with a correct migration, lists the restored states, and starts no promise actor', () => {
@@ -60,9 +59,12 @@ describe('checkUpgrade', () => {
       setup({ actors: { child: createMachine(config) } }).createMachine({ invoke: { src: 'child' } });
     const hidden = withChild({ initial: 'a', states: { a: {}, b: {} } });
     expect(() => checkUpgrade(hidden, hidden)).toThrow('did not reach child/b');
-    expect(() => checkUpgrade(withChild({}), withChild({ context: () => ({ weight: 1 }) }))).toThrow(
-      'child lacks weight',
-    );
+    expect(() =>
+      checkUpgrade(
+        withChild({}),
+        withChild({ context: ({ input }: { input?: { kg?: number } }) => ({ weight: input?.kg ?? 1 }) }),
+      ),
+    ).toThrow('child lacks weight');
     const migrate = { 1: { states: { crat: 'cart' }, actors: { parcle: {} } } };
     expect(() => checkUpgrade(order(), order(), { version: 2, migrate })).toThrow(/"crat".*"parcle"/s);
   });

@@ -64,7 +64,9 @@ function TypeButton({ name }: { name: string }) {
       onClick={() => changeEntitySelection({ name, id: undefined, filter: {} })}
     >
       {name} {total !== undefined && formatCount(total)}
-      {isIncomplete && <span title="The numbers by state may be wrong until migrateAll() has run."> · incomplete</span>}
+      {isIncomplete && (
+        <span title="The numbers are those of the stored states. migrateAll() may change them."> · as stored</span>
+      )}
       {facts && name !== shownEntityType.value && <span class="bad">{facts}</span>}
       {error && name !== shownEntityType.value && ' · trouble unknown'}
       {kept > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(kept)} kept</span>}

@@ -42,7 +42,9 @@ function Pages(props: ListProps) {
   return (
     <>
       {error && <p role="alert">{error}</p>}
-      {search.answer?.isIncomplete && <p role="status">This list may be incomplete until migrateAll() has run.</p>}
+      {search.answer?.isIncomplete && (
+        <p role="status">This list is by the stored states. migrateAll() may change them.</p>
+      )}
       <div class="entity-rows" key={cursors.length}>
         {!rows && !error && <p class="empty">Searching …</p>}
         {rows?.length === 0 && (

@@ -101,6 +101,7 @@ export class QueryGaps {
     const withOrder = (filter: RowFilter): RowFilter =>
       orderField === undefined ? filter : { ...filter, where: { [orderField]: null, ...filter.where } };
     if (await this.#later.mayHide(withOrder(filters[0]), use === 'page')) await this.#findLater(search);
+    else if (names.length > 0 && this.#settings.fields) await this.#checkLaterFields(search);
     await this.sample.check(names);
     await this.#findEarlier(search);
     for (const filter of onePerState(filters)) {
@@ -139,6 +140,11 @@ export class QueryGaps {
 
   /** While a later version runs, that one can answer. After a rollback, its entities are stranded. */
   async #findLater(search: Search): Promise<void> {
+    this.#checkIsNewest();
+    await this.#findIn(this.#outdated.later, search);
+  }
+
+  #checkIsNewest(): void {
     const { name, version } = this.#settings;
     const running = runningVersionOf(this.#ownership.table$.value, version);
     if (running > version)
@@ -146,7 +152,19 @@ export class QueryGaps {
         'ENTITY_TOO_NEW',
         `Version ${version} cannot select the entities "${name}" by state or field, because version ${running} may have changed these; query on that version.`,
       );
-    await this.#findIn(this.#outdated.later, search);
+  }
+
+  /** A later version whose entities this one can read may still have changed `fields`. */
+  async #checkLaterFields(search: Search): Promise<void> {
+    const { filters, names, use } = search;
+    if (!(await this.#later.haveRows())) return;
+    for await (const page of this.#outdated.later.find(filters, names, use === 'page')) {
+      const changed = page.filter(({ row, stored }) =>
+        names.some((name) => hasField(stored, name) && !hasField(row, name)),
+      );
+      if (changed.length > 0) this.#checkIsNewest();
+      this.#decide(search, changed);
+    }
   }
 
   /** Any new version may have changed `fields`, so a query by a field needs a check of all earlier rows. */

@@ -1,5 +1,5 @@
 import { OwnerDirectory } from '../client/directory.ts';
-import type { RowFilter } from '../contract/store.ts';
+import type { RowFilter, RowGroup } from '../contract/store.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import type { ReadableRange } from '../requests/requests.ts';
 import { pathsAddedAfter } from '../row/readable.ts';
@@ -55,6 +55,15 @@ export class LaterVersions {
     const newest =
       this.#readers.has(running) && running > version ? running : await this.#newestStored(running > version);
     return newest > version && this.#isUnreadable(newest);
+  }
+
+  /** Whether a later version has stored a row. The census then has its group. */
+  async haveRows(): Promise<boolean> {
+    const { version } = this.#settings;
+    const running = runningVersionOf(this.#ownership.table$.value, version);
+    const isCounted = ({ details }: RowGroup) => details?.version === running;
+    if (running > version && (await this.#rows.census.groupsWith(isCounted)).length > 0) return true;
+    return (await this.#newestStored(running > version)) > version;
   }
 
   async #isUnreadable(version: number): Promise<boolean> {

@@ -1,4 +1,5 @@
 import { isSynodError } from '@synod/protocol';
+import { hasOtherFields } from '@synod/statechart/internal/host';
 import type { MigrateAllOptions, MigrationProgress } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntityRow, EntitySummary } from '../contract/store.ts';
@@ -20,7 +21,7 @@ function failureOf(error: unknown): Result {
   return 'failed';
 }
 
-/** Asks the owners to store each entity that has an earlier version, new work or outdated details. */
+/** Asks the owners to store each entity that has an earlier version, new work, other initial fields or outdated details. */
 export async function migrateEntities(
   settings: EntitySettings,
   { table, calls }: { table: BatchedTable; calls: EntityCalls },
@@ -40,7 +41,9 @@ export async function migrateEntities(
   }
 
   function gainsWork(row: EntityRow, { actor, dropped, isBusy }: EntityState): boolean {
-    if (!actor || isBusy || row.status !== 'active' || !map.mayHaveWork(row)) return false;
+    if (!actor || isBusy || row.status !== 'active') return false;
+    // A child machine may have other initial fields.
+    if (!map.mayHaveWork(row) && !Object.keys(actor.initialFields ?? {}).some(Boolean)) return false;
     return silentView(settings, idOfRow(row.id), actor, dropped).hasChanged === true;
   }
 
@@ -55,8 +58,11 @@ export async function migrateEntities(
       if (result === 'failed' && state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
       return result;
     }
-    const isStale = isParkedAsUnfit(state) || gainsWork(row, state) || needsRefresh(settings, table, row);
-    if (isStale && !(await askOwner(id))) return undefined;
+    const hasOldFields = hasOtherFields(state.actor?.initialFields?.[''], settings.machine);
+    const isStale =
+      hasOldFields || isParkedAsUnfit(state) || gainsWork(row, state) || needsRefresh(settings, table, row);
+    const answer = isStale && (await askOwner(id));
+    if (answer === undefined || (hasOldFields && answer === 'failed')) return answer;
     const stored = isStale ? await table.load(id) : row;
     if (settings.fields && stored?.details?.fields === null) return 'failed';
     // An owner with other options than this instance may have found nothing to change.

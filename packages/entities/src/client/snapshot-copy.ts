@@ -1,6 +1,7 @@
 import {
   type EventOutcome,
   hasFieldAt,
+  hasOtherFields,
   initialFieldNamesOf,
   StorageDecoder,
   withoutPaths,
@@ -29,6 +30,17 @@ export const isUnmigrated = (snapshot: object): boolean => Reflect.get(snapshot,
 
 const TOO_NEW = Symbol('too new');
 
+/** Whether the machine that has stored a context may have renamed one of this machine's initial fields. */
+function isRenamed({ machine, version }: EntitySettings, stored: StoredSnapshot): boolean {
+  const { initialFields, error, readable: [storedBy = version] = [] } = stored;
+  // An entity that does not fit its owner's machine is unmigrated.
+  if (storedBy < version || !hasOtherFields(initialFields, machine)) return false;
+  if (storedBy === version && error !== undefined && isMismatch(error)) return false;
+  const own = initialFieldNamesOf(machine);
+  const isGone = (field: string) => !initialFields?.includes(field) && hasFieldAt(stored.context, field) === false;
+  return own.some(isGone) && !!initialFields?.some((field) => !own.includes(field));
+}
+
 /**
  * Returns a context without the fields that later versions have added, or `TOO_NEW` if this instance cannot read it.
  * No restore has verified `adds` for an entity that a later version has created. So this checks that the context still
@@ -55,6 +67,7 @@ export class SnapshotCopy {
   readonly #settings: EntitySettings;
   readonly #stored: StoredSnapshot;
   readonly #isMigrated: boolean;
+  readonly #isRenamed: boolean;
   readonly #refersToActors: boolean;
   #waiting: EntityWaiting | undefined;
   #state: AnyMachineSnapshot | undefined;
@@ -67,7 +80,8 @@ export class SnapshotCopy {
     const copy = decoder.value({ context: stored.context, output: stored.output }, [], stored.traits) as StoredSnapshot;
     this.#refersToActors = decoder.hasLinks;
     const context = readableContext(settings, stored, copy.context);
-    this.#isMigrated = context === TOO_NEW;
+    this.#isRenamed = isRenamed(settings, stored);
+    this.#isMigrated = context === TOO_NEW || this.#isRenamed;
     this.context = this.#isMigrated ? copy.context : context;
     this.status = stored.status;
     this.output = copy.output;
@@ -104,7 +118,7 @@ export class SnapshotCopy {
 
   get isTooNew(): boolean {
     const isNewer = (this.#stored.readable?.[0] ?? 0) > this.#settings.version;
-    return isNewer && (this[IS_MIGRATED] || !this.#resolved());
+    return this.#isRenamed || (isNewer && (this[IS_MIGRATED] || !this.#resolved()));
   }
 
   get [IS_MIGRATED](): boolean {

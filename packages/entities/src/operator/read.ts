@@ -97,7 +97,7 @@ export async function* listStored(kind: StoredKind, { trouble, ...query }: Entit
 }
 
 /**
- * Says where the rows that a query selects may mislead.
+ * Says what a query selects by, if that is not obvious.
  * @throws SynodError `ENTITY_INVALID` for an unknown field, `ENTITY_QUERY_INCOMPLETE` if a row lacks one.
  */
 export async function warningsOf(kind: StoredKind, query: EntityListQuery): Promise<string[]> {
@@ -121,7 +121,7 @@ export async function warningsOf(kind: StoredKind, query: EntityListQuery): Prom
   const earlier = totalOf(groups.filter(({ details }) => (details?.version ?? 0) < current));
   if (earlier > 0)
     warnings.push(
-      `The result may be incomplete: ${earlier} of the entities "${name}" have the states and fields of a version before ${current}; migrate them.`,
+      `This selects by the stored states and fields. For ${earlier} of the entities "${name}", those are from a version before ${current}; migrate them to select by the current ones.`,
     );
   if (rollback)
     warnings.push(

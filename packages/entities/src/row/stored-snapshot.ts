@@ -30,6 +30,7 @@ export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): S
     runs,
     outcome,
     readable,
+    initialFields: state.actor.initialFields?.[''],
   };
 }
 

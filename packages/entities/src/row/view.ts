@@ -43,7 +43,7 @@ const ignore = (): void => {};
 
 function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): boolean {
   if (versionOf(actor) !== version) return versionOf(actor) < version;
-  if (actor.gained || hasOtherFields(actor, machine)) return true;
+  if (actor.gained || hasOtherFields(actor.initialFields?.[''], machine)) return true;
   const initial: unknown = machine.config.context;
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }

@@ -124,3 +124,23 @@ it('a client without a version keeps the added field, and is told to pass its ve
     }),
   );
 });
+
+it.each([1, 2])('an old instance refuses a field that version %i has renamed without a migration', async (version) => {
+  const world = new TestInstances();
+  const current = await world.open('new', machineWith({ isPrivate: true }), { version });
+  await world.settle(current.get('1').create());
+  const old = await world.open('old', machineWith({ hidden: false }), { host: false, version: 1 });
+  const api = serveEntities(old, { caller: () => 'eve', view: () => 'diary', lists: { all: () => ({}) } });
+  for (const line of ['GET 1', 'GET -?list=all'])
+    expect((await world.settle(api(requestOf('eve', line)))).ok).toBe(false);
+});
+
+it.each([true, false])('an old instance with host: %s does not count by a field that has changed', async (host) => {
+  const world = new TestInstances();
+  const machine = machineWith({ cents: 5 });
+  const current = await world.open('new', machine, { version: 2, fields: () => ({ price: 500, team: 'a' }) });
+  await world.settle(current.get('1').create());
+  const old = await world.open('old', machine, { host, version: 1, fields: () => ({ price: 5, team: 'a' }) });
+  await expect(world.settle(old.count({ where: { price: 5 } }))).rejects.toMatchObject({ code: 'ENTITY_TOO_NEW' });
+  expect(await world.settle(old.count({ where: { team: 'a' } }))).toMatchObject({ total: 1 });
+});

@@ -1,69 +1,59 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { unlessThrown } from '../errors.ts';
-import { isMap, isPlainObject, isSet } from '../realms.ts';
+import { isPlainObject } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { describeRenaming, gainedFieldsOf, hasFieldAt, initialContextOf } from './initial-fields.ts';
+import { initialContextOf } from './initial-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
+import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import type { SnapshotRecord } from './record.ts';
-
-function isEmpty(value: unknown): boolean {
-  if (isMap(value) || isSet(value)) return value.size === 0;
-  if (Array.isArray(value)) return value.length === 0;
-  return isPlainObject(value) ? Object.values(value).every(isEmpty) : !value && !Number.isNaN(value);
-}
+import { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
 
 /**
- * Migrates the context of a machine with `convert`, and gives its new fields their initial values. A function may have
- * computed these from an input that is gone, so only its empty values are used; its other new fields are `unknown`.
+ * Migrates the context of a machine with `convert`, and gives its new fields their initial values.
  * It also returns the path of an added NaN, and what may be a renaming since `formerFields`.
  */
 export function fitContext(
   { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
   convert: (context: unknown) => unknown,
-  formerFields: readonly string[],
+  formerFields: readonly string[] | undefined,
 ): {
   readonly added: readonly string[];
-  readonly unknown?: readonly string[];
   readonly notNumber?: string | undefined;
   readonly renaming?: string | undefined;
 } {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
+  const initial = initialContextOf(machine);
+  const left = leftFieldsIn(snapshot.context, formerFields ?? [], initial.context);
   // A migration may change the context in place.
-  const had = formerFields.filter((field) => hasFieldAt(snapshot.context, field));
+  const original = left.length > 0 ? copyOfInitial(snapshot.context) : undefined;
   const context = convert(snapshot.context);
   if (before && (typeof context !== 'object' || context === null))
     throw new Error('"context" of a migration must return the new context');
-  const gained = gainedFieldsOf(machine, formerFields);
-  const initial =
-    typeof machine.config.context === 'object'
-      ? machine.config.context
-      : Object.fromEntries(gained.filter(([, value]) => isEmpty(value)));
-  const added = Object.keys(initial ?? {}).filter((field) => !(field in (context as object)));
+  const added = newFieldsOf(machine, context, formerFields);
   // JSON omits a field that is undefined, and plain XState leaves it so.
   if (isPlain && !isMigrated) {
-    snapshot.context = { ...Object.fromEntries(added.map((field) => [field, undefined])), ...(context as object) };
+    const omitted = added.filter((field) => Object.hasOwn(Object(initial.context), field));
+    snapshot.context = { ...Object.fromEntries(omitted.map((field) => [field, undefined])), ...(context as object) };
     return { added: [] };
   }
   const lost = added.filter(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );
   if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
-  const renaming = describeRenaming({
-    before: formerFields,
-    had: (field) => had.includes(field),
-    initial: initialContextOf(machine).context,
-    migrations,
-    has: (field) => hasFieldAt(context, field),
-  });
-  snapshot.context = (
-    added.length > 0 ? { ...copyOfInitial(initial), ...(context as object) } : context
-  ) as SnapshotRecord['context'];
-  const unknown = gained.map(([field]) => field).filter((field) => !(field in snapshot.context));
-  return { added, unknown, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
+  const renaming =
+    original &&
+    describeRenaming({
+      stored: original,
+      migrations,
+      left,
+      ...gainedFieldsIn(context, formerFields ?? [], initial.names),
+    });
+  snapshot.context = withInitialValues(machine, context, added) as SnapshotRecord['context'];
+  return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
 interface SchemaResult {

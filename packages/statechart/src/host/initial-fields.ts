@@ -1,37 +1,9 @@
 import type { AnyStateMachine } from 'xstate';
-import { unlessThrown } from '../errors.ts';
-import { isPlainObject, isPromise } from '../realms.ts';
-import type { Migration } from './migration.ts';
+import { isPlainObject } from '../realms.ts';
+import { contextFor, createPlaceholder } from './placeholder.ts';
 import type { ActorIdPath, ActorRecord, SnapshotRecord } from './record.ts';
-import type { Fields } from './storable.ts';
 
-// A record has the names of the context fields with which its machines begin, so that a restore can see a renaming.
-
-/** Ends a loop that waits for a placeholder to run out. */
-const MAX_READS = 10_000;
-
-/** A value that has each field, can be called, is empty as a list, and counts as 1. */
-function createPlaceholder(): unknown {
-  let reads = 0;
-  const fixed = new Map<PropertyKey, unknown>([
-    ['then', undefined],
-    ['length', 0],
-    [Symbol.iterator, () => [].values()],
-    [Symbol.toPrimitive, () => 1],
-  ]);
-  const next = (): unknown => {
-    if (++reads > MAX_READS) throw new Error('the placeholder has no end');
-    return placeholder;
-  };
-  const placeholder = new Proxy(() => {}, { get: (_, key) => (fixed.has(key) ? fixed.get(key) : next()), apply: next });
-  return placeholder;
-}
-
-/** Undefined if the function throws. */
-function contextFor(factory: (args: object) => unknown, input: unknown, any: unknown): unknown {
-  const context = unlessThrown(() => factory({ input, self: any, spawn: any }));
-  return isPromise(context) ? void context.catch(() => {}) : context;
-}
+// A record has the names of the context fields with which its machines begin, so that a restore sees a change.
 
 /** A nested key of another form, such as a date or a number, is data and no field. */
 const FIELD_NAME = /^[A-Za-z_$][\w$]*$/;
@@ -54,11 +26,12 @@ export function hasFieldAt(context: unknown, path: string): boolean | undefined 
   return keys.length === 0 || isPlainObject(owner) ? name in Object(owner) : undefined;
 }
 
+export const fieldAt = (context: unknown, path: string): unknown =>
+  (path in Object(context) ? [path] : path.split('.')).reduce((outer, key) => Object(outer)[key], context);
+
 interface InitialContext {
   readonly context: unknown;
   readonly names: readonly string[];
-  /** The result of a function for an input without fields, once a restore has needed it. */
-  bare?: Fields;
 }
 
 const known = new WeakMap<object, InitialContext>();
@@ -73,8 +46,7 @@ export function initialContextOf({ config: { context: given } }: AnyStateMachine
   if (!given) return NO_CONTEXT;
   let initial = known.get(given);
   if (!initial) {
-    const any = createPlaceholder();
-    const context = typeof given === 'function' ? contextFor(given, any, any) : given;
+    const context = typeof given === 'function' ? contextFor(given, createPlaceholder()) : given;
     initial = { context, names: fieldPathsOf(context) };
     known.set(given, initial);
   }
@@ -83,26 +55,11 @@ export function initialContextOf({ config: { context: given } }: AnyStateMachine
 
 export const initialFieldNamesOf = (machine: AnyStateMachine): readonly string[] => initialContextOf(machine).names;
 
-/**
- * The fields that a function as context has gained since `before`, with their values for an input without fields.
- * It leaves out those that only pass on a part of the input.
- */
-export function gainedFieldsOf(machine: AnyStateMachine, before: readonly string[]): [string, unknown][] {
-  const factory = machine.config.context;
-  const initial = initialContextOf(machine);
-  if (typeof factory !== 'function' || before.length === 0) return [];
-  const gained = Object.keys(Object(initial.context)).filter((field) => !before.includes(field));
-  if (gained.length > 0) initial.bare ??= Object(contextFor(factory, {}, createPlaceholder()) ?? initial.context);
-  return gained
-    .map((field): [string, unknown] => [field, initial.bare?.[field]])
-    .filter(([, value]) => value !== undefined && typeof value !== 'function');
-}
-
 /** The key in `initialFields` for the child with the logic `src` of the actor with the key `parent`. */
 export const logicKeyOf = (parent: string, src: string): string => `${parent}/${src}`;
 
 /** The initial fields that a record has for the actor at `path`. Records before 0.9.0 have none. */
-export function storedFieldNamesAt(record: ActorRecord, path: ActorIdPath): readonly string[] {
+export function storedFieldNamesAt(record: ActorRecord, path: ActorIdPath): readonly string[] | undefined {
   let snapshot: SnapshotRecord | undefined = record.snapshot;
   let key = '';
   for (const id of path) {
@@ -110,40 +67,12 @@ export function storedFieldNamesAt(record: ActorRecord, path: ActorIdPath): read
     key = logicKeyOf(key, child?.src ?? '');
     snapshot = child?.snapshot;
   }
-  return record.initialFields?.[key] ?? NONE;
+  return record.initialFields?.[key] ?? (Object.keys(snapshot?.context ?? {}).length > 0 ? undefined : NONE);
 }
 
-/** Whether a record was stored by a machine with other initial fields. */
-export function hasOtherFields({ initialFields }: ActorRecord, machine: AnyStateMachine): boolean {
+/** Whether the initial fields that a record has `stored`, if any, differ from those of a machine. */
+export function hasOtherFields(stored: readonly string[] | undefined, machine: AnyStateMachine): boolean {
   const names = initialFieldNamesOf(machine);
-  const stored = initialFields?.[''] ?? names;
-  return stored !== names && (stored.length !== names.length || stored.some((field) => !names.includes(field)));
-}
-
-/** A change from the machine that has stored a context to the one that restores it. */
-interface FieldChange {
-  /** The initial fields of the first machine. A nested one counts only if the stored context `had` it. */
-  readonly before: readonly string[];
-  had(field: string): boolean;
-  /** The initial context of the second machine. */
-  readonly initial: unknown;
-  readonly migrations: readonly Migration[];
-  /** Whether the context has a field after its migrations, and before it gets initial values. */
-  has(field: string): boolean | undefined;
-}
-
-/**
- * Describes a change that may be a renaming: one initial field has gone, and another has appeared without a value.
- * A field has not gone if `drops` names it, or if a migration has replaced it with a new one.
- */
-export function describeRenaming({ before, had, initial, migrations, has }: FieldChange): string | undefined {
-  const isDropped = (field: string) => migrations.some(({ drops }) => drops?.includes(field));
-  const left = before.filter((field) => hasFieldAt(initial, field) === false && (!field.includes('.') || had(field)));
-  if (left.length === 0) return undefined;
-  const fresh = fieldPathsOf(initial).filter((field) => !before.includes(field));
-  const appeared = fresh.filter((field) => has(field) === false);
-  const gone = left.filter((field) => !isDropped(field) && (has(field) || !fresh.some(has)));
-  if (gone.length === 0 || appeared.length === 0) return undefined;
-  const [old, added] = [gone, appeared].map((fields) => fields.map((field) => JSON.stringify(field)).join(', '));
-  return `the context field ${old} has gone, and ${added} has appeared; set ${added} in "context" of a migration, or name ${old} in "drops" if they are unrelated`;
+  if (!stored || stored === names) return false;
+  return stored.length !== names.length || stored.some((field, at) => field !== names[at] && !names.includes(field));
 }

@@ -17,7 +17,12 @@ export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } fr
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { describeRenaming, fieldPathsOf, hasFieldAt, hasOtherFields, initialFieldNamesOf } from './initial-fields.ts';
+export {
+  fieldPathsOf,
+  hasFieldAt,
+  hasOtherFields,
+  initialFieldNamesOf,
+} from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
 export {
   DELIVER,
@@ -55,6 +60,7 @@ export {
 export { type EventOutcome, outcomeOfEvent, refusalByChildren } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
+export { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';
 export { RestoredLinks } from './restore-links.ts';
 export {

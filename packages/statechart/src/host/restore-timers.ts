@@ -57,6 +57,8 @@ export class RestoredTimers {
   readonly all: (HostedTimer & { order: number })[] = [];
   /** The starts of the gained timers, by their ids. A fixed deadline needs none. */
   readonly gainedStarts = new Map<string, number>();
+  /** Whether a waiting run has moved, because its schedule was edited. */
+  hasMoved = false;
   readonly #noted: ActorRecord['gained'];
   readonly #fired: ActorRecord['fired'];
   readonly #schedules: readonly ScheduleRecord[];
@@ -103,12 +105,19 @@ export class RestoredTimers {
     } = migrated.timer as DecodedTimer;
     const stored: Timing = { delayMs, dueAt, isDeadline, time };
     const compute = () => delay && this.#changed(source, delay, stored);
-    const timing = (isChanged && compute()) || stored;
+    // Only the code can change a fixed schedule. Its waiting run stays if the new one has that time too.
+    const wasSchedule = isDeadline && time === undefined;
+    const { implementations } = source.logic as AnyStateMachine;
+    const isFixed = wasSchedule && delay && dueAtOf(implementations.delays[delay.delay])?.isFixed;
+    const edited = isFixed && !oldKey && !isChanged ? unlessThrown(compute) : undefined;
+    const moved = edited && edited.dueAt !== dueAt ? edited : undefined;
+    this.hasMoved ||= !!moved;
+    const timing = moved ?? ((isChanged && compute()) || stored);
     const name = timing.isDeadline && timing.time === undefined ? (delay?.delay ?? migrated.timer.schedule) : undefined;
     const schedule = typeof name === 'string' ? migratedSchedule(source, name) : undefined;
     this.all.push({ source, target, event, id, isReplaced, order, ...timing, schedule });
     // A schedule is often changed without a new version.
-    const mayDiffer = this.#isMigrated || (isDeadline && time === undefined);
+    const mayDiffer = !edited && (this.#isMigrated || wasSchedule);
     const fresh = mayDiffer && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
     if (!fresh || !(Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS)) return;
     const key = delay?.delay;

@@ -17,7 +17,7 @@ import {
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
-import { storedFieldNamesAt } from './initial-fields.ts';
+import { hasOtherFields, storedFieldNamesAt } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
   type ConvertedField,
@@ -118,8 +118,6 @@ interface RestorePlan {
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
   readonly addedFields?: readonly string[];
-  /** The new fields that need a value from a migration or a schema. */
-  readonly unknownFields?: readonly string[];
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
@@ -153,6 +151,8 @@ class Restoration implements RestoreResult {
   readonly #plain: ActorRecord['plain'];
   /** Describes the first value that needs a migration. */
   #unconverted: string | undefined;
+  /** The record must forget a removed field, or a later new one would look like its new name. */
+  #hasOtherFields = false;
 
   constructor(
     name: string,
@@ -192,7 +192,6 @@ class Restoration implements RestoreResult {
     if (this.#decoder.hasLinks || from < to)
       for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
     if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan.path);
-    for (const each of this.#actors.values()) this.#checkFields(each.actor, each.plan);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
     if (this.#unconverted) throw new UnconvertedError(this.#unconverted);
   }
@@ -203,7 +202,8 @@ class Restoration implements RestoreResult {
 
   start(): StepTransaction {
     return this.actor.transact((step) => {
-      step.isDirty = this.#isMigrated || !!this.#plain || this.added.length > 0;
+      const hasChanged = this.added.length > 0 || this.#hasOtherFields || this.#timers.hasMoved;
+      step.isDirty = this.#isMigrated || !!this.#plain || hasChanged;
       this.#timers.arm(this.actor.scheduler, this);
       this.actor.startRestored();
       // Sending `INIT` triggers only `always` transitions.
@@ -213,13 +213,6 @@ class Restoration implements RestoreResult {
 
   #addFields(fields: readonly string[]): void {
     for (const field of fields) this.added.push(`the context field "${field}"`);
-  }
-
-  #checkFields({ _snapshot: snapshot, src }: InternalActor, { path, unknownFields = [] }: RestorePlan): void {
-    const lacking = unknownFields.filter((field) => !(field in (snapshot as AnyMachineSnapshot).context));
-    if (lacking.length === 0) return;
-    const whose = path.length > 0 ? `the context of its actor ${src}` : 'its context';
-    this.#unconverted ??= `${whose} lacks ${lacking.join(', ')}, which is new and may depend on the input; add that in "context" of a migration`;
   }
 
   #fitSchema({ _snapshot: snapshot, _parent }: InternalActor, path: ActorIdPath): void {
@@ -268,11 +261,12 @@ class Restoration implements RestoreResult {
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     const formerFields = storedFieldNamesAt(this.#record, path.map(escapeId));
-    const { added: addedFields, unknown = [], notNumber, renaming } = fitContext(fitting, convert, formerFields);
+    const { added: addedFields, notNumber, renaming } = fitContext(fitting, convert, formerFields);
     // A view may show a finished root, but nothing reads a finished child.
     const isRead = path.length === 0 || snapshot.status === 'active';
     if (renaming && isRead) this.#unconverted ??= `in ${name}, ${renaming}`;
     this.#addFields(addedFields);
+    this.#hasOtherFields ||= hasOtherFields(formerFields, fitting.machine);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));
@@ -295,9 +289,8 @@ class Restoration implements RestoreResult {
       };
       children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
     }
-    const unknownFields = isRead ? unknown : [];
     const { migrations } = fitting;
-    return { path, owner, children, migrations, timers, delays, invokes, addedFields, unknownFields };
+    return { path, owner, children, migrations, timers, delays, invokes, addedFields };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {

@@ -126,7 +126,8 @@ class Saving {
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
     const fields = initialFieldNamesOf(snapshot.machine);
-    if (fields.length > 0) this.#initialFields = { ...this.#initialFields, [logicKey]: fields };
+    if (fields.length > 0 || typeof snapshot.machine.config.context === 'function')
+      this.#initialFields = { ...this.#initialFields, [logicKey]: fields };
     for (const key of Object.keys(snapshot.children))
       if (snapshot.children[key]) this.#addChild(place, key, snapshot.children[key]);
   }

@@ -16,6 +16,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { asRecord } from '../values/as-record.ts';
+import { checkInputIsKnown } from './generated.ts';
 import { judgeStep } from './judge.ts';
 import { type Release, reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
@@ -292,5 +293,7 @@ export async function checkEntityUpgrade(
       'UPGRADE_UNCHECKED',
       `The store has no entities "${entities.name}"; check the name and the store.`,
     );
-  return check.unlessFailed(`entities "${entities.name}"`, report);
+  check.unlessFailed(`entities "${entities.name}"`, report);
+  checkInputIsKnown(after, options);
+  return report;
 }

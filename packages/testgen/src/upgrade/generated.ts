@@ -1,4 +1,4 @@
-import { isSynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { canonical, isObject, isPlain } from '@synod/protocol/internal/values';
 import { isMachine, unlessThrown } from '@synod/statechart/internal';
 import { withDefaults } from '@synod/statechart/internal/host';
@@ -91,4 +91,15 @@ export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOpt
     isOpen,
     real,
   };
+}
+
+/** Refuses to pass a machine whose context fields nothing shows. @throws SynodError `UPGRADE_UNCHECKED`. */
+export function checkInputIsKnown(machine: AnyStateMachine, { inputs }: PayloadOptions): void {
+  if (typeof machine.config.context !== 'function' || inputs !== undefined || Object(machine.schemas).input) return;
+  const { isOpen, sample } = initialFieldsOf(machine, {});
+  if (isOpen || !sample)
+    throw new SynodError(
+      'UPGRADE_UNCHECKED',
+      `The check cannot see a renamed field, because the context of "${machine.id}" comes from an input that it does not know; pass inputs with examples that have every field, or declare schemas.input.`,
+    );
 }

@@ -27,6 +27,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { initialFieldsOf } from './generated.ts';
 import { LackingFieldError, leftFieldsOf } from './left-fields.ts';
 import { missingTimersOf } from './missing-timers.ts';
+import { reachedChangesOf } from './reached-fields.ts';
 
 export type Restored = RestoreResult;
 
@@ -67,6 +68,7 @@ export function restorerOf(
   host = IDLE_HOST,
 ): (record: ActorRecord, dropped?: readonly DroppedFields[]) => CheckedRestore {
   const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFieldsOf(each, options));
+  const changes = reachedChangesOf(old.machine, machine, options);
   /** Throws if a restored machine or child machine lacks a field that a new one has. Describes the optional ones. */
   const checkFields = ({ machine: own, context, children }: AnyMachineSnapshot, what: string): string[] => {
     if (!own) return [];
@@ -109,7 +111,7 @@ export function restorerOf(
       restored,
       unconverted: [
         ...unconvertedValues(restored),
-        ...leftFieldsOf(record, restored, old.machine, fieldsOf),
+        ...leftFieldsOf(record, restored, old.machine, fieldsOf, changes),
         ...optional,
         ...remaining.map(describeRemaining),
         ...restored.timerDoubts,

@@ -3,6 +3,7 @@ import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
 import { type ActorRecord, checkVersions, fromRow } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
+import { checkInputIsKnown } from './generated.ts';
 import { IDLE_HOST } from './restore.ts';
 import type { StoredEntity } from './stored.ts';
 
@@ -89,5 +90,7 @@ export async function checkRowUpgrade(
   }
   const { entities, withHistory, senders, steps, different, unchecked, ...findings } = check.report;
   if (entities === 0) throw uncheckedError('The option "rows" has no snapshot; check the query.');
-  return check.unlessFailed(`rows of "${before.id}"`, { rows: entities, ...findings });
+  const report = check.unlessFailed(`rows of "${before.id}"`, { rows: entities, ...findings });
+  checkInputIsKnown(after, options);
+  return report;
 }

@@ -6,7 +6,6 @@ import {
   checkSupported,
   isMachine,
   type PureActorRef,
-  withPatchedGlobals,
 } from '@synod/statechart/internal';
 import {
   type ActorRecord,
@@ -19,20 +18,15 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
-import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
-import { keyWithoutPayload, possibleStimuli } from '../explore/stimuli.ts';
-import { createPayloads } from '../payloads/create.ts';
-import { entryForActor, PAYLOAD_OPTIONS, type PayloadOptions, payloadOptionsOf } from '../payloads/options.ts';
+import { stepsTo } from '../explore/search.ts';
+import { PAYLOAD_OPTIONS, type PayloadOptions } from '../payloads/options.ts';
 import { describeStimulus } from '../play/play.ts';
-import type { SubjectState, SubjectStep } from '../steps/subject.ts';
-import type { Stimulus } from '../steps/test-case.ts';
 import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart-index.ts';
-import { asRecord } from '../values/as-record.ts';
-import { withEventOrder } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
-import { tolerantSubjectOf, unlessRefused } from './generated.ts';
+import { checkInputIsKnown } from './generated.ts';
+import { reachable } from './reachable.ts';
 import { restorerOf, upgradeFailed } from './restore.ts';
 import { checkRowUpgrade, type RowUpgradeOptions, type RowUpgradeReport } from './rows.ts';
 import { UnmatchedNames } from './unmatched.ts';
@@ -75,20 +69,11 @@ export interface UpgradeReport {
   readonly unchecked: readonly string[];
 }
 
-/** Maximum values to try per event or actor result. */
-const VALUES = 4;
-
-interface Reached extends RunNode<Stimulus> {
-  readonly world: SubjectState;
-  /** Whether a generated value has led here. */
-  readonly isGenerated: boolean;
-}
-
 /**
  * Restores each stored entity in the new machine, and repeats its recorded steps there.
  * It runs no effect, and writes nothing.
  * @throws SynodError `UPGRADE_FAILED` if an unfinished entity would not restore, with the report in `details.report`;
- * `UPGRADE_UNCHECKED` if there are no entities; `MIGRATION_INVALID`.
+ * `UPGRADE_UNCHECKED` if there are no entities, or for an unknown input; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(
   before: AnyStateMachine,
@@ -98,7 +83,7 @@ export function checkUpgrade(
 /**
  * Restores each of the app's rows in the new machine, as `synod/stored` would. It runs no effect.
  * @throws SynodError `UPGRADE_FAILED` if an unfinished row would not restore, with the report in `details.report`;
- * `UPGRADE_UNCHECKED` if no row has a snapshot; `MIGRATION_INVALID`.
+ * `UPGRADE_UNCHECKED` if no row has a snapshot, or for an unknown input; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(
   before: AnyStateMachine,
@@ -108,7 +93,7 @@ export function checkUpgrade(
 /**
  * Explores the old machine, and restores each snapshot in the new one as `spawn` would. No promise or callback runs.
  * @throws SynodError `UPGRADE_FAILED` with each kind of mismatch and the steps that lead to it; `UPGRADE_UNCHECKED`
- * for states that the search did not reach; `MIGRATION_INVALID`.
+ * for states that the search did not reach, or an unknown input; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(before: AnyStateMachine, after: AnyStateMachine, options?: UpgradeOptions): UpgradeReport;
 export function checkUpgrade(
@@ -187,6 +172,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
       { details: { unreached } },
     );
+  checkInputIsKnown(after, options);
   const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
   return {
     snapshots,
@@ -196,57 +182,6 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
     missingTimers: [...missingTimers],
     unmatched: names.list(old, next),
   };
-}
-
-/** Whether the options have a list of cases for the value of a step. */
-function hasCases(step: Stimulus, { actors }: SubjectState, options: PayloadOptions): boolean {
-  if ('send' in step) return Array.isArray(options.events?.[step.send.type]);
-  return actors.some(({ path, src }) =>
-    ['done', 'fail', 'relay', 'next'].some(
-      (kind) =>
-        asRecord(step)[kind] === path &&
-        Array.isArray(entryForActor(options.actors, [path, path.split('/').at(-1) as string, src], kind)),
-    ),
-  );
-}
-
-function hasValue(step: Stimulus): boolean {
-  const { send, event = send, output, error, value, by } = asRecord(step);
-  return Object.keys(event ?? {}).length > 1 || [output, error, value, by].some((each) => each !== undefined);
-}
-
-/**
- * Yields a machine's reachable snapshots. New combinations of states come first, so that a growing context cannot
- * exhaust `maxSnapshots` early.
- */
-function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
-  const payloads = createPayloads(machine, payloadOptionsOf(options));
-  const subject = withEventOrder(tolerantSubjectOf(machine), payloads);
-  const search = new StateSearch<Reached>();
-  const shapes = new Set<string>();
-  const costOf = ({ world }: Reached) => {
-    const { size } = shapes;
-    shapes.add([...new Set(world.actors.map(({ src, value }) => JSON.stringify([src, value])))].join());
-    return shapes.size > size ? 0 : 1;
-  };
-  const add = (take: () => SubjectStep, isGenerated: boolean, parent?: Reached, step?: Stimulus) => {
-    const world = unlessRefused(take);
-    if (world) search.reach(world.key, { world, isGenerated, parent, step }, costOf);
-  };
-  const generatesInputs = !Array.isArray(options.inputs) && payloads.inputs.some((each) => each !== undefined);
-  for (const input of payloads.inputs) add(() => subject.start(input), generatesInputs);
-  for (const reached of search.nodes()) {
-    yield reached;
-    withPatchedGlobals(() => {
-      const steps = possibleStimuli(subject, payloads, reached.world, VALUES);
-      // The lack of a value is generated too, if the step takes one.
-      const takesValue = new Set(steps.filter(hasValue).map(keyWithoutPayload));
-      for (const step of steps) {
-        const isGenerated = takesValue.has(keyWithoutPayload(step)) && !hasCases(step, reached.world, options);
-        add(() => subject.step(reached.world, step), reached.isGenerated || isGenerated, reached, step);
-      }
-    });
-  }
 }
 
 /** Describes the keys of `states` that match no state of the old machine. A restore ignores such keys. */
