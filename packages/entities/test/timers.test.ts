@@ -364,10 +364,10 @@ describe('a schedule', () => {
     expect([await times(host), host.codes()]).toEqual([runs, []]);
   });
 
-  it.each([1, 2])('that changes without an entry is logged (version %i)', async (version) => {
+  it.each([1, 2])('that reads the context, and changes without an entry, is logged (version %i)', async (version) => {
     const host = await startHost();
     await (await host.deploy(job)).create();
-    await host.deploy(job.provide({ delays: { nightly: cron('0 3 * * *', { timeZone: 'UTC' }) } }), { version });
+    await host.deploy(job.provide({ delays: { nightly: cron(() => '0 3 * * *', { timeZone: 'UTC' }) } }), { version });
     await host.advance(3 * HOUR);
     expect(host.codes()).toEqual(['MACHINE_CHANGED']);
   });

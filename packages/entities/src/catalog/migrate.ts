@@ -21,7 +21,7 @@ function failureOf(error: unknown): Result {
   return 'failed';
 }
 
-/** Asks the owners to store each entity that has an earlier version, new work, other initial fields or outdated details. */
+/** Asks the owners to store each entity that has an earlier version, new work, or outdated fields or details. */
 export async function migrateEntities(
   settings: EntitySettings,
   { table, calls }: { table: BatchedTable; calls: EntityCalls },

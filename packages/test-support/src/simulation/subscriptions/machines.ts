@@ -81,7 +81,8 @@ export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provid
     id: 'subscription',
     context: ({ input }) => ({
       ...input,
-      ...Object.fromEntries(shape.lengths.map((name) => [name, PERIOD_MS])),
+      // A restore would fill in a constant, so no migration could forget it.
+      ...Object.fromEntries(shape.lengths.map((name) => [name, input.id ? PERIOD_MS : 0])),
       [shape.customer]: customerOf(input.id),
       ...(shape.hasCard && { card: CARD }),
       paid: 0,
