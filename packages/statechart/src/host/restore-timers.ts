@@ -107,8 +107,8 @@ export class RestoredTimers {
     const compute = () => delay && this.#changed(source, delay, stored);
     // Only the code can change a fixed schedule. Its waiting run stays if the new one has that time too.
     const wasSchedule = isDeadline && time === undefined;
-    const { implementations } = source.logic as AnyStateMachine;
-    const isFixed = wasSchedule && delay && dueAtOf(implementations.delays[delay.delay])?.isFixed;
+    const machine = source.logic as AnyStateMachine;
+    const isFixed = wasSchedule && delay && dueAtOf(implementationOf(machine, delay.delay))?.isFixed;
     const edited = isFixed && !oldKey && !isChanged ? unlessThrown(compute) : undefined;
     const moved = edited && edited.dueAt !== dueAt ? edited : undefined;
     this.hasMoved ||= !!moved;
