@@ -36,10 +36,12 @@ export const otherResourcesError = (id: string, resources: readonly string[]) =>
 /** `first` is the result of the transaction that has the key. */
 export const otherWorkError = (first: TransactionResult) => keyReusedError(`Transaction ${first.id}`, first);
 
-/** Describes a result of `prepare` that is falsy, but neither `false` nor `undefined`, such as a count of no rows. */
+/** Describes a result of `prepare` that is neither a boolean nor `undefined`, such as the result of a query. */
 export function describeUnclearVote(result: unknown): string | undefined {
-  if (result || result === false || result === undefined) return undefined;
-  return `returned ${result === '' ? 'an empty string' : result}; return true to agree, or false to refuse`;
+  if (typeof result === 'boolean' || result === undefined) return undefined;
+  const isShown = result === null || typeof result === 'number' || typeof result === 'bigint';
+  const kind = typeof result === 'object' ? 'an object' : `a ${typeof result}`;
+  return `returned ${isShown ? result : kind}; return true to agree, or false to refuse`;
 }
 
 /** Describes an error of `prepare`. The text follows the resource's name in the reason for the abort. */

@@ -18,8 +18,8 @@ export interface ResourceCall {
 /** A store that takes part in transactions. One node's calls for one transaction never overlap. */
 export interface Resource<Operation = unknown> {
   /**
-   * Ensures that `commit` can succeed, even after a crash. It refuses by returning `false` or by throwing.
-   * `0` and `null` abort too, as a mistake. It is called at most once for an id.
+   * Ensures that `commit` can succeed, even after a crash. It agrees by returning `true` or nothing, and refuses by
+   * returning `false` or by throwing. Any other result aborts as a mistake. It is called at most once for an id.
    */
   prepare(id: string, operation: Operation, call: ResourceCall): unknown;
   /** Applies the operation. It is repeated until it succeeds, and may be repeated after a crash. */

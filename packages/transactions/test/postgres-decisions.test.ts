@@ -56,7 +56,7 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     const logged: unknown[] = [];
     const system = await nodes.start('a', { log: ({ code }) => void logged.push(code) });
     onTestFinished(() => system.kill());
-    const sql = postgresResource<string>(pool, (client, text) => client.query(text));
+    const sql = postgresResource<string>(pool, (client, text) => client.query(text).then(() => true));
     const tx = await transactions({
       system,
       resources: {
@@ -273,8 +273,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       onTestFinished(() => system.kill());
       const bound = () => db.sql("SELECT id FROM synod_transactions.keys WHERE key LIKE '%later'");
       const resources = {
-        first: postgresResource(poolWith(), async () => await expect.poll(bound, PATIENT).toHaveLength(2)),
-        second: postgresResource(pool, (client) => client.query(ADD)),
+        first: postgresResource(poolWith(), async () => void (await expect.poll(bound, PATIENT).toHaveLength(2))),
+        second: postgresResource(pool, (client) => client.query(ADD).then(() => true)),
       };
       const tx = await transactions({ system, resources, prepareTimeoutMs: 30_000 });
       const run = (key: string) => tx.run({ 'first@a': 0, 'second@a': 0 }, { key });

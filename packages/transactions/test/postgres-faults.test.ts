@@ -14,7 +14,7 @@ import pg from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Branch } from '../src/postgres/branch.ts';
 import { openDatabase } from '../src/postgres/database.ts';
-import { ADD, add, holdingLink, resourceOn, sharedDatabase, type Work } from './postgres-support.ts';
+import { ADD, add, agreeing, holdingLink, resourceOn, sharedDatabase, type Work } from './postgres-support.ts';
 
 const FAILED = { code: 'POSTGRES_FAILED' };
 
@@ -186,7 +186,7 @@ let branches = 0;
 /** Prepares and commits, or aborts and resolves with the reason. */
 async function run(pool: pg.Pool, work: Work, timeoutMs = 50_000, signal = new AbortController().signal) {
   const branch = new Branch(openDatabase(pool), `synod:test:${++branches}`);
-  return branch.prepare(signal, work as never, timeoutMs).then(
+  return branch.prepare(signal, agreeing(work) as never, timeoutMs).then(
     () => branch.commit().then(() => 'commit'),
     (error) => branch.abort().then(() => String(error)),
   );

@@ -15,7 +15,9 @@ describe.skipIf(lacksPostgres)('postgresResource in a host', { tags: ['exhaustiv
 
   /** The resource `sql` runs its operation. The resource `other` calls `prepare`. */
   async function start(prepare: Resource['prepare'], nodes = new MemoryNodes({})) {
-    const sql = postgresResource<string>(postgresPool(db.server.url), (client, text) => client.query(text));
+    const sql = postgresResource<string>(postgresPool(db.server.url), (client, text) =>
+      client.query(text).then(() => true),
+    );
     onTestFinished(() => nodes.shutdown());
     const resources = { sql, other: { prepare, commit() {}, abort() {} } };
     return transactions({

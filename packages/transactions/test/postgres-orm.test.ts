@@ -60,7 +60,7 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   });
 
   it.each<[string, Work, string[]]>([
-    ['uses an unknown pool', () => db.sql(ADD), [UNUSED]],
+    ['uses an unknown pool', () => db.sql(ADD).then(() => true), [UNUSED]],
     ['drops a lazy query', (client) => void drizzleUpdate(client), [UNUSED]],
     ['returns a lazy query that runs when it is awaited', (client) => drizzleUpdate(client), []],
     ['refuses without a query', () => false, []],
@@ -99,14 +99,20 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     expect(await db.cents()).toBe(0);
   });
 
-  it.each([0, 0n, null, '', Number.NaN])('aborts if work or prepare returns %o', async (result) => {
-    const aborted = { decision: 'abort', reason: expect.stringContaining('return true to agree, or false to refuse.') };
-    const unclear = await start((client) => client.query(ADD).then(() => result));
-    expect(await unclear.run()).toMatchObject(aborted);
-    const agreeing = await start((client) => client.query(ADD));
-    expect(await agreeing.run({}, result as never)).toMatchObject(aborted);
-    expect(await db.cents()).toBe(0);
-  });
+  it.each([0, 0n, null, '', Number.NaN, 1, 'yes', { rowCount: 0 }])(
+    'aborts if work or prepare returns %o',
+    async (result) => {
+      const aborted = {
+        decision: 'abort',
+        reason: expect.stringContaining('return true to agree, or false to refuse.'),
+      };
+      const unclear = await start((client) => client.query(ADD).then(() => result));
+      expect(await unclear.run()).toMatchObject(aborted);
+      const agreeing = await start(add);
+      expect(await agreeing.run({}, result as never)).toMatchObject(aborted);
+      expect(await db.cents()).toBe(0);
+    },
+  );
 
   it('refuses a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
     const pool = postgresPool(db.server.url);
@@ -135,13 +141,13 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     expect(await run()).toMatchObject(OUTSIDE);
   });
 
-  it('commits work whose result has a cycle and a settled promise', async () => {
+  it('aborts work whose result has a cycle and a settled promise', async () => {
     const { run } = await start(async (client) => {
       const result = [add(client)];
       result.push(await result[0], result, null);
       return result;
     });
-    expect(await run()).toMatchObject({ decision: 'commit' });
+    expect((await run()).reason).toContain('returned an object');
   });
 
   it('commits work that has nothing to do, and logs it once', async () => {
@@ -153,7 +159,7 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   it("does not blame work for the app's other queries, or for its move to another connection", async () => {
     const pool = postgresPool(db.server.url, { max: 1 });
     const holder = db.open();
-    const { run, logged } = await start(drizzleUpdate, pool);
+    const { run, logged } = await start((client) => drizzleUpdate(client).then(() => true), pool);
     await holder.prepare('1');
     const result = run();
     await db.waits('transactionid');
@@ -195,7 +201,9 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     let first: Kysely<Tables> | undefined;
     const { run, logged } = await start((client) => {
       first ??= kyselyOn(client);
-      return kyselyUpdate(first).execute();
+      return kyselyUpdate(first)
+        .execute()
+        .then(() => true);
     });
     await run();
     expect((await run()).reason).toContain('after it returned');

@@ -8,11 +8,14 @@ import { postgresResource } from '../src/index.ts';
 export type Work = (client: pg.PoolClient) => unknown;
 
 export const ADD = 'UPDATE accounts SET cents = cents + 1';
-export const add: Work = (client) => client.query(ADD);
+export const add: Work = (client) => client.query(ADD).then(() => true);
+
+/** Work that agrees unless it returns `false`. */
+export const agreeing = (work: Work) => async (client: pg.PoolClient) => (await work(client)) !== false;
 
 /** Calls a resource as the host does. Each operation is its own work. */
 export function resourceOn(pool: pg.Pool, owner = 'bank') {
-  const resource = postgresResource(pool, (client, work: Work) => work(client));
+  const resource = postgresResource(pool, (client, work: Work) => agreeing(work)(client));
   const call = { owner, signal: new AbortController().signal };
   return {
     prepare: async (id: string, work = add, signal = new AbortController().signal) =>
