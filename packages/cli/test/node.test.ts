@@ -96,10 +96,39 @@ describe('synod node', { tags: 'exhaustive' }, () => {
     expect(await node('n2', ...joining, '--shards', '8')).toMatchObject(refused('KV_SHARDS_MISMATCH'));
 
     await synod('init', ...options('n3'));
-    const twin = await start('n3', ...joining);
-    await twin.saw(/HANDSHAKE_CLUSTER.*was run twice/, PATIENCE_MS);
+    const twin = await start('n3');
     expect(await node('n4', ...joining, '--join', twin.address)).toMatchObject(refused('CLUSTER_AMBIGUOUS'));
     expect((await n1.members()).filter(({ membership }) => membership !== 'none')).toMatchObject([{ node: 'n1' }]);
+  });
+
+  it('lets a second founder serve nothing, and the doctor reports two clusters and each endpoint', async () => {
+    const { home, options, start } = await site();
+    for (const name of ['n1', 'n2']) await synod('init', ...options(name));
+    const n1 = await start('n1');
+    const n2 = await start('n2');
+    const doctor = await n1.ask('doctor', '--endpoint', n2.api);
+    expect(doctor).toMatchObject({ code: 1, out: expect.stringMatching(/CLUSTER_SPLIT.*2 of 2 nodes/s) });
+    await n2.stop();
+    expect((await n1.ask('doctor', '--endpoint', n2.api)).out).toContain(`NODE_UNREACHABLE: ${n2.api}`);
+
+    // The second start finds nobody, and still yields.
+    for (const stopsRival of [true, false]) {
+      const second = startCommand(['node', ...options('n2', '--join', n1.address)]);
+      await second.saw(/CLUSTER_AMBIGUOUS.*serves no requests/, PATIENCE_MS);
+      second.child.kill('SIGTERM');
+      expect(JSON.stringify(await second.ended)).not.toContain('NODE_STARTED');
+      if (stopsRival) await n1.stop();
+    }
+
+    // A founder that serves alone ends when another one appears, and goes on once that one has joined it.
+    const first = await start('n1', '--join', n2.address);
+    const late = await start('n2', '--listen', n2.address);
+    expect(JSON.stringify(await first.ended)).toContain('CLUSTER_AMBIGUOUS');
+    await late.stop();
+    await rm(join(home, 'n2'), { recursive: true });
+    const again = start('n1', '--listen', first.address, '--join', n2.address);
+    await (await start('n2', '--listen', n2.address, '--join', first.address)).joined();
+    expect(await (await again).members()).toMatchObject([{ node: 'n1' }, { node: 'n2' }]);
   });
 
   it('serves a backup restored by "synod init --restore" into a different number of shards', async () => {

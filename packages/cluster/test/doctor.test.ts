@@ -42,6 +42,8 @@ const history = (change: object) => ({
   histories: [{ shard: 0, elections: 0, leaderChanges: 0, recentLeaderChanges: 0, changingMs: 0, ...change }],
 });
 const leaderless = { role: 'follower', leader: null };
+const empty = { ...leaderless, members: { voters: [], learners: [] } };
+const alone = { members: { voters: ['n3'], learners: [] } };
 const learning = { members: { voters: THREE, learners: ['n4'] } };
 const certificate = (days: number) => ({ certificates: [{ subject: 'CN=n2', expires: NOW + days * DAY }] });
 
@@ -66,6 +68,10 @@ describe('the diagnosis of a store with one shard', () => {
     ],
     ['all run, and nobody leads', { all: leaderless }, ['error NO_LEADER n1 n2 n3']],
     ['a node is cut off', { n2: leaderless }, ['error NODE_CUT_OFF n2', 'warning MAJORITY_AT_RISK n2']],
+    ['two run without their data', { n1: leaderless, n2: empty, n3: empty }, ['error NO_MAJORITY n2 n3']],
+    ['one runs without its data', { n1: leaderless, n2: leaderless, n3: empty }, ['error NO_LEADER n1 n2 n3']],
+    ['a node was founded too', { n3: { ...alone, role: 'leader', leader: 'n3' } }, ['error CLUSTER_SPLIT n1 n3']],
+    ['a node was recovered', { n3: { ...alone, ...leaderless } }, ['error CLUSTER_SPLIT n1 n3']],
     ['nothing was founded', { all: { ...leaderless, members: { voters: [], learners: [] } } }, ['error NO_MEMBERS']],
     [
       'a follower lacks entries',

@@ -30,7 +30,11 @@ export function safeApiUrlOf({ api }: KvMember, endpoint: string): string | null
  * The nodes at the endpoints, and the other members that they know, each with its status.
  * @throws SynodError `KV_UNREACHABLE`, `KV_UNAUTHENTICATED`.
  */
-export async function discoverNodes(options: ClusterLocation): Promise<KvNodeStatus[]> {
+export const discoverNodes = async (options: ClusterLocation): Promise<KvNodeStatus[]> =>
+  (await discover(options)).nodes;
+
+/** Like `discoverNodes`. `unanswered`: the endpoints that have not answered, and belong to none of `nodes`. */
+export async function discover(options: ClusterLocation): Promise<{ nodes: KvNodeStatus[]; unanswered: string[] }> {
   const { endpoint: endpoints = [] } = options;
   const access = resolveCredentials(options);
   const given = await fetchNodeStatuses(nodesFromEndpoints(endpoints), access);
@@ -44,7 +48,7 @@ export async function discoverNodes(options: ClusterLocation): Promise<KvNodeSta
   const admin = createKvAdmin({ ...(await clientOptionsOf(access)), endpoints: [first], timeoutMs: MEMBERS_MS });
   // Fall back to the given endpoints: the request may be refused, and nodes of `synod run kv` report no addresses.
   const members = await admin.members().catch(() => []);
-  if (members.every(({ address }) => address === null)) return given;
+  if (members.every(({ address }) => address === null)) return { nodes: given, unanswered: [] };
   const withStatus = async (member: KvMember): Promise<KvNodeStatus> => {
     const { node, state, version, membership } = member;
     const api = safeApiUrlOf(member, first);
@@ -57,5 +61,11 @@ export async function discoverNodes(options: ClusterLocation): Promise<KvNodeSta
     const about = { node, up, status, version, membership: membership === 'none' ? null : membership };
     return { ...stranger, ...about, api: status ? (found?.api ?? null) : member.api, ended: up ? null : member.api };
   };
-  return Promise.all(members.map(withStatus));
+  const listed = await Promise.all(members.map(withStatus));
+  const others = given.filter(({ node }) => listed.every((each) => each.node !== node));
+  const isListed = (url: string) => listed.some(({ api }) => api === url.replace(/\/+$/, ''));
+  return {
+    nodes: [...listed, ...others.filter(({ status }) => status)],
+    unanswered: others.flatMap(({ status, api }) => (status || !api || isListed(api) ? [] : [api])),
+  };
 }

@@ -1,6 +1,6 @@
 import { balanceFindings } from './balance.ts';
 import { type ClusterExamination, type DoctorFinding, warningFinding } from './finding.ts';
-import { directoryFindings, groupFindings, shardGroupsOf, storeMembersOf } from './groups.ts';
+import { directoryFindings, groupFindings, shardGroupsOf, splitFindings, storeMembersOf } from './groups.ts';
 import { nodeFindings } from './nodes.ts';
 import { replicaFindings } from './replicas.ts';
 
@@ -8,6 +8,9 @@ import { replicaFindings } from './replicas.ts';
 export function diagnose(examination: ClusterExamination): DoctorFinding[] {
   const { answering, silent } = examination;
   const statuses = answering.map(({ status }) => status);
+  const split = splitFindings(statuses);
+  // The other findings would mix the clusters.
+  if (split.length > 0) return [...split, ...nodeFindings(examination)];
   const groups = shardGroupsOf(statuses);
   const members = storeMembersOf(statuses);
   const asked = [...answering, ...silent].map(({ node }) => node);

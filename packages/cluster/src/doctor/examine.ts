@@ -3,7 +3,7 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import * as v from 'valibot';
 import { type ApiAccess, clientOptionsOf, resolveCredentials } from '../client/access.ts';
 import { type ClusterLocation, fetchLauncherNodes, runningCluster } from '../client/connect.ts';
-import { discoverNodes } from '../client/nodes.ts';
+import { discover } from '../client/nodes.ts';
 import { fetchNodeStatuses, type KvNodeStatus } from '../client/status.ts';
 import type { AnsweringNode, ClusterExamination, SilentNode } from './finding.ts';
 import { storeMembersOf } from './groups.ts';
@@ -42,9 +42,9 @@ export async function examineCluster(options: ClusterLocation): Promise<ClusterE
       `The cluster in ${running.directory} is a ${running.kind} cluster, and the doctor knows only key-value stores; use "synod status".`,
     );
   const access = resolveCredentials(options, running?.access);
-  const nodes = running
-    ? await fetchNodeStatuses(await fetchLauncherNodes(running), access)
-    : await discoverNodes(options);
+  const { nodes, unanswered } = running
+    ? { nodes: await fetchNodeStatuses(await fetchLauncherNodes(running), access), unanswered: [] }
+    : await discover(options);
   const answers = await Promise.all(nodes.map((node) => ask(node, access)));
   const answering = [...new Map(answers.flatMap((each) => (each ? [[each.node, each] as const] : []))).values()];
   const others = nodes.filter((_, at) => !answers[at]);
@@ -53,7 +53,8 @@ export async function examineCluster(options: ClusterLocation): Promise<ClusterE
     nodes.filter((_, at) => answers[at]),
     access,
   );
-  return { answering, silent: silentOf(others, answering, isLaunched), comparisons, isLaunched };
+  const silent = [...silentOf(others, answering, isLaunched), ...unanswered.map(silentUrl)];
+  return { answering, silent, comparisons, isLaunched };
 }
 
 /** Asks one node to compare the replicas, if possible a node that is in touch with a leader. */
@@ -85,6 +86,8 @@ async function ask({ node, api, status }: KvNodeStatus, access: ApiAccess): Prom
   }
 }
 
+const silentUrl = (node: string): SilentNode => ({ node, why: 'nothing comes from there' });
+
 /** Selects the unresponsive nodes that should be reported, each with a reason. */
 function silentOf(
   nodes: readonly KvNodeStatus[],
@@ -100,7 +103,7 @@ function silentOf(
   if (urls.length > 0)
     return urls.length === missing.length
       ? missing.map((node) => ({ node, why: `nothing comes from ${urls.join(' and ')}` }))
-      : urls.map((node) => ({ node, why: 'nothing comes from there' }));
+      : urls.map(silentUrl);
   return nodes
     .filter(({ node }) => answering.length === 0 || missing.includes(node))
     .filter(({ up }) => isLaunched || !up)

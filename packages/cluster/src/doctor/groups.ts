@@ -48,11 +48,32 @@ export function storeMembersOf(statuses: readonly KvStatus[]): string[] {
 /** Checks the majority, lag, membership changes and locks of one Raft group. */
 export function groupFindings(group: ShardGroupStatus, examination: ClusterExamination): DoctorFinding[] {
   const silent = examination.silent.map(({ node }) => node);
+  const empty = examination.answering
+    .filter(({ status }) => status.members.voters.length === 0)
+    .map(({ node }) => node);
   return [
-    ...majorityFindings(group, silent),
+    ...majorityFindings(group, silent, empty),
     ...lagFindings(group, silent),
     ...changeFindings(group, examination),
     ...lockFindings(group),
+  ];
+}
+
+/** Finds nodes that lead, or are their cluster's only voter, and of which one does not have the other as a member. */
+export function splitFindings(statuses: readonly KvStatus[]): DoctorFinding[] {
+  const heads = statuses.filter(({ node, role, members }) => role === 'leader' || members.voters.join() === node);
+  const membersOf = ({ members }: KvStatus) => [...members.voters, ...members.learners];
+  if (heads.every((one) => heads.every((other) => other === one || membersOf(one).includes(other.node)))) return [];
+  const clusters = heads.map((head) => `${head.node} has the members ${membersOf(head).join(', ')}`);
+  const problem = `The nodes belong to separate clusters, which do not share their writes: ${clusters.join('; ')}.`;
+  const advice = 'Keep the cluster that clients have used, and start the nodes of the others with empty directories.';
+  return [
+    errorFinding(
+      'CLUSTER_SPLIT',
+      heads.map(({ node }) => node),
+      problem,
+      advice,
+    ),
   ];
 }
 
@@ -71,7 +92,11 @@ export function directoryFindings(statuses: readonly KvStatus[]): DoctorFinding[
   ];
 }
 
-function* majorityFindings({ best, replicas }: ShardGroupStatus, silent: readonly string[]): Iterable<DoctorFinding> {
+function* majorityFindings(
+  { best, replicas }: ShardGroupStatus,
+  silent: readonly string[],
+  empty: readonly string[],
+): Iterable<DoctorFinding> {
   const { nodes: voters, learners, leader } = best;
   if (voters.length === 0) {
     const advice = 'Found the cluster, or add these nodes to one (operate-kv.md).';
@@ -82,8 +107,15 @@ function* majorityFindings({ best, replicas }: ShardGroupStatus, silent: readonl
   // A leader steps down without a majority. So if there is one, the other voters may only be unreachable from here.
   if (voters.length - down.length < majority && best.replica?.role !== 'leader') {
     const problem = `Only ${voters.length - down.length} of ${voters.length} voters work, and ${majority} are needed. Reads and writes fail.`;
-    const advice = `Bring back ${down.join(', ')}. If their data is lost, found a new store from a backup with "synod restore".`;
+    const advice = `Bring back ${down.join(', ')}. If their data is lost, run "synod recover" on a node that has its own, or found a new store from a backup with "synod restore".`;
     return yield errorFinding('NO_MAJORITY', down, problem, advice);
+  }
+  const lost = voters.filter((node) => empty.includes(node));
+  if (leader === null && voters.length - lost.length < majority) {
+    const problem = `${lost.join(', ')} run without their data, and the other voters are no majority. Reads and writes fail.`;
+    const advice =
+      'Bring back their disks. Otherwise stop all nodes, run "synod recover" on one that has its data, and start the others with new empty directories (restore.md).';
+    return yield errorFinding('NO_MAJORITY', lost, problem, advice);
   }
   const network = 'Check the network between the nodes, and their logs for refused connections.';
   if (leader === null) {

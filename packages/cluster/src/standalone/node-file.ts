@@ -30,6 +30,8 @@ const schema = v.object({
   addresses,
   /** The cluster from which this one was recovered, until a second node votes. */
   former: v.exactOptional(v.object({ clusterId: name, addresses })),
+  /** The URLs at which this node has met other clusters while it was the only member of its own. */
+  rivals: v.exactOptional(v.array(v.string())),
 });
 export type NodeFile = Readonly<Omit<v.InferOutput<typeof schema>, 'version'>>;
 

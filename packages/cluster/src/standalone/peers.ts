@@ -7,6 +7,7 @@ import type { ClusterHandle, Transport } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { JoinContact } from './contact.ts';
 import type { NodeFile } from './node-file.ts';
+import { rivalsOfFounder } from './rivals.ts';
 
 /** The intervals between checks of the peers, and between searches for unreachable ones, in milliseconds. */
 const CHECK_MS = 250;
@@ -21,6 +22,8 @@ interface PeersOptions {
   readonly search: (more: readonly string[]) => Promise<readonly JoinContact[]>;
   /** Stops a recovered store from serving, until the node `rival` has joined with an empty directory. */
   readonly suspend: (rival: string) => void;
+  /** Ends the only member of a cluster, which has met other clusters at these URLs. */
+  readonly yieldTo: (rivals: string[]) => void;
   readonly log: KvLog;
 }
 
@@ -110,11 +113,13 @@ export class PeerTracker implements KvCluster {
    * After a recovery, it also looks for rivals, whose Raft messages the transport refuses.
    */
   async #search(): Promise<void> {
-    const { cluster, transport, search, suspend, log } = this.#options;
+    const { cluster, transport, search, suspend, yieldTo, log } = this.#options;
     const { former } = this.#file;
     const isUp = (name: string) => cluster.members.some(({ node }) => node === name);
     if (!former && cluster.members.length > 1 && Object.keys(this.#file.addresses).every(isUp)) return;
     const contacts = await search(Object.values(former?.addresses ?? {}));
+    const rivals = rivalsOfFounder(this.#file, contacts);
+    if (rivals.length > 0) return yieldTo(rivals);
     for (const rival of rivalsAmong(contacts, this.#file)) suspend(rival);
     for (const { node, url, clusterId } of contacts) {
       if (clusterId !== this.#file.clusterId)

@@ -14,6 +14,7 @@ import { formatUrl } from './address.ts';
 import { findMembers, identifyJoinAddresses, nodeUrl, settleContacts } from './contact.ts';
 import { type NodeFile, openNodeStorage, readNodeFile, writeNodeFile } from './node-file.ts';
 import { PeerTracker } from './peers.ts';
+import { foundedTwice, outlastRivals } from './rivals.ts';
 import { readSecretFiles } from './secrets.ts';
 import type { NodeSettings } from './settings.ts';
 
@@ -50,15 +51,21 @@ export async function runNode(settings: NodeSettings, log: KvLog, signal: AbortS
     throw isSynodError(error, 'STORAGE_CORRUPT') ? storageCorruptError(error, REJOIN) : error;
   });
   try {
-    const file = { ...known, shards: known.shards ?? (await shardsOf(system, signal)) };
-    checkShards(settings.shards, file.shards);
+    const stored = { ...known, shards: known.shards ?? (await shardsOf(system, signal)) };
+    checkShards(settings.shards, stored.shards);
     const save = (content: NodeFile) => writeNodeFile(data, content);
-    if (known.shards === undefined) await save(file);
-    const search = async (more: readonly string[]) =>
+    if (known.shards === undefined) await save(stored);
+    const search = async (more: readonly string[] = []) =>
       (await settleContacts(identifyJoinAddresses(settings, readSecretFiles(settings).trust, undefined, more)))
         .contacts;
+    const urls = settings.join.map((address) => nodeUrl(address, trust));
+    const file = await outlastRivals(stored, { urls, search, save, log }, signal);
+    let yieldTo: (rivals: string[]) => void = () => {};
+    const met = new Promise<string[]>((resolve) => {
+      yieldTo = resolve;
+    });
     const suspend = (rival: string) => reportRival(system, rival);
-    const peers = new PeerTracker({ cluster: system.cluster, transport, file, save, search, suspend, log });
+    const peers = new PeerTracker({ cluster: system.cluster, transport, file, save, search, suspend, yieldTo, log });
     const { kv, api, stopServing } = await startStore({
       ...{ system, transport, secrets, log, peers: [], join: true, shards: file.shards, quotaBytes: quota },
       directory: data,
@@ -71,12 +78,17 @@ export async function runNode(settings: NodeSettings, log: KvLog, signal: AbortS
     // Announce the node only after its start, so that one that fails to start never becomes a member.
     peers.describe({ api: apiUrl, shards: `${file.shards}`, joining: file.isJoining ? 'true' : undefined });
     const ended = new AbortController();
-    void peers.follow(kv, ended.signal);
+    const following = peers.follow(kv, ended.signal);
     const text = `Synod ${VERSION} listens for nodes at ${transport.url} and for clients at ${apiUrl}; data in ${data}.`;
     log({ level: 'info', code: 'NODE_STARTED', text });
-    const failure = await Promise.race([untilAborted(signal), system.closed]);
+    const failure = await Promise.race([untilAborted(signal), system.closed, met]);
     ended.abort();
     await stopServing();
+    if (Array.isArray(failure)) {
+      await following;
+      await save({ ...file, rivals: failure });
+      throw foundedTwice(name, failure);
+    }
     if (failure) throw failure;
     await kv.close();
   } finally {

@@ -46,7 +46,9 @@ export function endpointUnreachableError(endpoint: string, cause?: unknown): Syn
   const isDistrusted = /CERT|^UNABLE_TO_/.test(code);
   const text = isDistrusted
     ? `The certificate of ${endpoint} was not accepted (${code}); give the client the authority that signed it, and use a host name that it has.`
-    : `${endpoint} does not respond; check that the node is running.`;
+    : cause === undefined
+      ? `${endpoint} has not answered in time. Its node may be down, overloaded, or waiting for a leader; run "synod kv doctor".`
+      : `${endpoint} does not respond; check that the node is running.`;
   return new SynodError('KV_UNREACHABLE', text, {
     definite: isDistrusted || code === 'ECONNREFUSED',
     cause,
