@@ -148,6 +148,7 @@ export class NodeSystem implements System {
       incarnation,
       lacksStorage,
       sendLossy,
+      afterActors: new Set(),
     };
   }
 
@@ -303,6 +304,7 @@ export class NodeSystem implements System {
       this.#remote.leave();
       await Promise.all([...this.#cells.values()].map((cell) => cell.stop()));
       this.#asks.close();
+      if (error === undefined) for (const work of this.internals.afterActors) await work();
       await this.post.sessions?.close(this.#host.later);
       await this.#transport?.stop();
       this.#release();

@@ -10,7 +10,7 @@ import { answerBatches, redirectedBatches } from './extensions/batches.ts';
 import { logEntryBytes } from './extensions/compaction.ts';
 import { answerSendOptions } from './extensions/parallel-writes.ts';
 import { redirectedReads } from './extensions/reads.ts';
-import { recordedFailures } from './extensions/rehearsals.ts';
+import { recordedFailures, untilLastHash } from './extensions/rehearsals.ts';
 import { pendingCommandKey, withoutAppliedCommands } from './extensions/retries.ts';
 import { lastIndex } from './log.ts';
 import type { Entry } from './messages.ts';
@@ -62,10 +62,17 @@ export const clientActions = (stateMachine: StateMachine) => ({
   /** Figure 2, all servers: while commitIndex > lastApplied, apply log[lastApplied] to the state machine (§5.3). */
   applyCommitted: act((server) => {
     const { log, lastApplied, commitIndex } = server;
-    const due = log.slice(lastApplied, Math.min(commitIndex, lastApplied + maxAppliedOf(server.settings)));
+    const slice = log.slice(lastApplied, Math.min(commitIndex, lastApplied + maxAppliedOf(server.settings)));
+    const { due, hash } = untilLastHash(server, slice);
     const { change, send, applied: entries, outcomes } = applyEntries(stateMachine, server, due, lastApplied + 1);
     const committed = outcomes.length < due.length ? due.slice(0, outcomes.length) : due;
     const last = lastApplied + committed.length;
+    if (
+      hash !== undefined &&
+      committed === due &&
+      stateMachine.hasHash?.(change.replicated.state, hash, last) === false
+    )
+      return { change: { unapplied: { index: last, error: 'it gives another state', differs: true } } };
     const answered = server.batches.length > 0 ? answerBatches(server.batches, outcomes, lastApplied + 1) : undefined;
     const leave = answerSendOptions(server);
     const bytes = committed.reduce((sum, entry) => sum + logEntryBytes(stateMachine, entry), 0);

@@ -21,6 +21,7 @@ import type {
   RequestVoteReply,
   TimeoutNow,
 } from './messages.ts';
+import type { FinalSnapshot } from './snapshot.ts';
 
 /** Input from the embedder: its failure detector suspects a node. */
 export interface DetectorSuspected {
@@ -72,6 +73,8 @@ export type RaftEvent =
   /** Input from the embedder: asks for the state of `source` at `index` or later. The embedder repeats it. */
   | { readonly type: 'rebuild.request'; readonly source: Address; readonly index: number }
   | { readonly type: 'rebuild.cancel' }
+  /** Input from the embedder, which repeats it: replaces a state that lacks its hash, with `own` or the leader's. */
+  | { readonly type: 'repair.request'; readonly own?: FinalSnapshot | undefined }
   /** Input from the embedder: replaces all applied entries with a snapshot, so that no code applies them again. */
   | { readonly type: 'snapshot.request' }
   /** The random delay between suspecting the leader and starting an election has elapsed. */

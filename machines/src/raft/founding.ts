@@ -50,7 +50,7 @@ export const unusedIndex = (time: number): number => ENTRIES_PER_MS * time;
 
 /**
  * Applies all entries on one server's disk. The server cannot know which of them were committed, so all count.
- * `unapplied` is the entry before which `stateMachine` had to stop, if any.
+ * `unapplied` is the entry before which `stateMachine` had to stop, if any. `save` gives the parts of a snapshot.
  */
 export function replayLog<State>(
   stateMachine: StateMachine<State>,
@@ -66,7 +66,8 @@ export function replayLog<State>(
     schemas: schemasAtStart(machine, schemas),
   };
   const { change } = applyEntries(machine, server, log?.slice(lastIncludedIndex) ?? [], lastIncludedIndex + 1);
-  return { state: change.replicated.state as State, unapplied: change.unapplied };
+  const save = () => saveReplicatedState(machine, change.replicated, server.settings.maxBytes) ?? [];
+  return { state: change.replicated.state as State, unapplied: change.unapplied, save };
 }
 
 /** The state after all entries on one server's disk. */

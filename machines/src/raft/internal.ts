@@ -36,4 +36,5 @@ export type { Entry, Profile, RaftMessage, ReadRequest } from './messages.ts';
 export { haveOtherFounders, type ServerProfile } from './profile.ts';
 export { awaitsPeers, isSuspended } from './recovery.ts';
 export type { AppliedEntry, RaftEmitted } from './rules.ts';
+export type { FinalSnapshot } from './snapshot.ts';
 export { raftProperties } from './verify/properties.ts';

@@ -11,6 +11,11 @@ export interface Snapshot {
   readonly parts: Sequence<ReplicatedStatePart>;
 }
 
+/** The state after a server's last command, which need not be committed. It counts only once that entry is. */
+export interface FinalSnapshot extends Pick<Snapshot, 'lastIncludedIndex' | 'lastIncludedTerm'> {
+  readonly parts: readonly ReplicatedStatePart[];
+}
+
 /**
  * A snapshot that a leader sends, and how many parts of it have arrived. The transfer completes even if a newer
  * snapshot is taken.

@@ -50,6 +50,8 @@ interface Group extends Pick<LeaderClientDeps, 'self' | 'known' | 'elected$'> {
   readonly copy: () => RaftContext | undefined;
   /** Returns the error of all requests while this node must not serve. */
   readonly problem?: () => SynodError | undefined;
+  /** Whether the local state may be wrong, so that the leader must answer reads. */
+  readonly differs?: (() => boolean) | undefined;
   /** Batch schedulers shared with other groups. By default, the client creates its own. */
   readonly pace?: BatchSchedulers;
 }
@@ -111,8 +113,8 @@ export class RaftGroupClient<State, Command, Response> {
       if (session?.owner !== undefined) await this.#checkOwner(session, timeoutMs);
       return (await this.#requests.execute(command, limit, session)) as Response;
     }
-    const { copy } = this.#group;
-    const context = copy() && (await this.#reads.isUpToDate(limit.deadline)) && !this.#group.problem?.() && copy();
+    const { copy, problem, differs } = this.#group;
+    const context = copy() && (await this.#reads.isUpToDate(limit.deadline)) && !problem?.() && !differs?.() && copy();
     if (!context) return (await this.#requests.read(command, limit)) as Response;
     return applyCommand(
       this.#stateMachine,

@@ -18,6 +18,9 @@ import { isRemoved } from './members.ts';
 /** How long the leader of a recovered group waits for its peers before it logs their absence, in milliseconds. */
 const PEERS_MS = 30_000;
 
+/** How long a replica that needs a leader's state waits for one before its requests fail at once, in milliseconds. */
+const REPAIR_MS = 3_000;
+
 interface MonitorParts {
   readonly system: System;
   readonly clock: Clock;
@@ -111,7 +114,8 @@ export class ReplicaMonitor {
     const required = requiredVersion(context);
     if (group && group.version < required)
       return errors.versionOutdated(this.#name, system.node, group.version, required);
-    if (unapplied) return errors.entryUnapplied(this.#name, system.node, unapplied);
+    if (unapplied && !unapplied.differs) return errors.entryUnapplied(this.#name, system.node, unapplied);
+    if (unapplied && leaderlessMs >= REPAIR_MS) return errors.stateDiffers(this.#name, system.node, unapplied.index);
     const finding = findingOf(context, leaderlessMs);
     if (finding) return errors.groupMismatch(this.#name, system.node, finding);
     const learners = (Object.keys(context.configurations.at(-1)?.learners ?? {}) as Address[]).map(nodeOf);

@@ -7,7 +7,7 @@ export const RECOVERY_HINT =
 
 /** Why a recovered node does not serve. `what` names the data. */
 export const describeRivals = (what: string, self: string, nodes: readonly string[]): string =>
-  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group with a leader, on ${nodes.join(', ')}. Keep one group, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost, so prefer the one that clients have used.`;
+  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group that may have a leader, on ${nodes.join(', ')}. A node that was started empty before the recovery may have joined the former group. Keep one group, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost, so prefer the one that clients have used.`;
 
 /** The errors and warnings of a replica that needs an operator. Their codes begin with `prefix`. */
 export const replicaErrors = (prefix: string) => ({
@@ -51,6 +51,13 @@ export const replicaErrors = (prefix: string) => ({
     new SynodError(
       `${prefix}_NO_LEADER`,
       `${node} waits to join "${name}", but no leader has contacted it. If a member has a problem in its status, solve that. Otherwise add ${node} with changeMembers on a member. If no group exists yet, start its first nodes without join.`,
+    ),
+
+  stateDiffers: (name: string, node: string, index: number) =>
+    new SynodError(
+      'REPLICAS_DIFFER',
+      `The commands up to index ${index} of "${name}" give ${node} another state than they gave their leader, and no leader offers that state. The replica keeps its data and serves no requests. Start the other nodes; if that does not help, start one with the former code. To accept the new result, or if apply is not deterministic, run "synod recover"; see packages/docs/reference/replication.md.`,
+      { details: { name, node, index } },
     ),
 
   entryUnapplied: (name: string, node: string, { index, error }: { readonly index: number; readonly error: string }) =>

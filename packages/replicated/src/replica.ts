@@ -45,6 +45,8 @@ interface StartRules<State> {
   readonly recovery?: RecoveryRules<State>;
   /** Called after a recovery is carried out. It throws if the stored replica must not start. */
   readonly checkStored?: (() => Promise<void>) | undefined;
+  /** Whether the replica's state may be wrong, so that it must answer no read. */
+  readonly differs?: (() => boolean) | undefined;
 }
 
 /** The leader's node, null while none is known. */
@@ -107,7 +109,11 @@ export class Replica<State, Command, Response> {
   #closing: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(stateMachine: StateMachine<State, Command, Response>, options: ReplicaOptions, actor: RaftActor) {
+  constructor(
+    stateMachine: StateMachine<State, Command, Response>,
+    options: ReplicaOptions & StartRules<State>,
+    actor: RaftActor,
+  ) {
     const { system, clock = clockOf(system), errors = createErrors() } = options;
     this.node = system.node;
     this.actor = actor;
@@ -155,6 +161,7 @@ export class Replica<State, Command, Response> {
       elected$,
       copy: () => this.context,
       problem: () => this.problem,
+      differs: options.differs,
     });
     this.errors = errors;
     this.#checks = { system, clock, errors, replica: this };

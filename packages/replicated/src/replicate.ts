@@ -138,11 +138,11 @@ export async function startReplicated<State, Command, Answer>(
   // Without a copy of the state, a test of the log would change the replica's own.
   const past =
     isUsers && !machine.applier.copyProblem
-      ? new PastKeeper({ system, clock, name, stateMachine, machine, checker })
+      ? new PastKeeper({ system, clock, name, stateMachine, machine, checker, raft })
       : undefined;
-  const hashing = past ? Object.assign(machine, { hash: past.hashRehearsed }) : machine;
-  const checkStored = past && (() => past.checkReplay(raft));
-  const replica = await startReplica(hashing, { ...rest, name, checkStored }, { version: versionOf(stateMachine) });
+  const hashing = past ? Object.assign(machine, { hash: past.hashRehearsed, hasHash: past.hasHash }) : machine;
+  const rules = { checkStored: past?.checkReplay, differs: past?.differs };
+  const replica = await startReplica(hashing, { ...rest, name, ...rules }, { version: versionOf(stateMachine) });
   past?.start(replica);
   system.beforeShutdown(() => replica.handOver().then(() => past?.close()));
   const differences = isUsers ? new DifferenceWatch(options, machine, replica, checker) : undefined;
@@ -239,7 +239,8 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
 
   async #readHere(command: Command, options: CommandOptions): Promise<CommandOutcome<Answer>> {
     const replica = this.#replica;
-    await replica.catchUp(options);
+    do await replica.catchUp(options);
+    while (this.#past?.differs());
     return applyCommand(this.#machine, replica.state, command, replica.context.lastApplied)[1];
   }
 
@@ -283,8 +284,10 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   async read<T>(select: (state: State) => T, options?: RequestOptions): Promise<T> {
     checkOptions('read', options, 'timeoutMs');
     if (typeof select !== 'function') throw selectInvalid();
-    await this.#replica.catchUp(options);
-    if (this.#differences?.differsFromLeader) await this.#differences.refuseRead();
+    do {
+      await this.#replica.catchUp(options);
+      if (this.#differences?.differsFromLeader) await this.#differences.refuseRead();
+    } while (this.#past?.differs());
     const selected = select(this.#replica.state);
     await this.#differences?.confirmRead();
     return selected;
@@ -311,6 +314,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
 
   async close(): Promise<void> {
     await Promise.all([this.#replica.close(async () => this.#past?.close()), this.#differences?.close()]);
+    await this.#past?.finish();
   }
 }
 

@@ -23,7 +23,7 @@ export interface ReplicaStatus {
   readonly members: Members;
   /** Whether this node's disk is ready, full or failed. */
   readonly disk: StorageCondition;
-  /** Set while this node has a leader, but no vote: it is new or has a new disk, and gets the data. */
+  /** Set while this node has a leader, and gets the data: it is new, has a new disk, or needs another state. */
   readonly isCatchingUp?: true;
   /** Set while this node serves no requests until an operator acts: the error that they get. */
   readonly problem?: { readonly code: string; readonly message: string };
@@ -51,7 +51,7 @@ export function replicaStatusOf(
     lastApplied,
     lastLogIndex: log.length,
     ...(role === 'leader' && { matchIndex: Object.fromEntries(matches) }),
-    ...(leader && !hasVote(context) && { isCatchingUp: true }),
+    ...(leader && (!hasVote(context) || context.unapplied?.differs) && { isCatchingUp: true }),
     peers: peers.map(nodeOf),
   };
 }

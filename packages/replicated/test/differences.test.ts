@@ -15,10 +15,18 @@ interface Order {
   readonly password?: string;
 }
 
-async function start() {
+/** A leader stores no hashes of a state whose snapshots are so large, so only comparisons find its differences. */
+const LARGE = {
+  save: (ids: number[]) => [ids, 'x'.repeat(270_000)],
+  restore: ([ids]: readonly unknown[]) => ids as number[],
+  part: v.unknown(),
+};
+
+async function start(more: Partial<StateMachine<number[], Order, number>> = { snapshots: LARGE, isImmutable: true }) {
   let draws = 0;
   const stateMachine: StateMachine<number[], Order, number> = {
     initial: [],
+    ...more,
     apply(ids, { random }) {
       const id = random ? ++draws : 0;
       return [[...ids, random === 'answer' ? 0 : id], random === 'state' ? 0 : id];
@@ -68,8 +76,24 @@ describe('replicas that differ', () => {
   });
 });
 
-it('a rollback ends a difference that wrong code has caused, and the wrong code does not start again', async () => {
-  const { cluster, execute, read, differing } = await start();
+it.each([
+  ['is frozen', {}],
+  ['may change in place', { snapshots: { ...LARGE, save: (ids: number[]) => [ids] } }],
+])('followers take the state of a leader that stores hashes, if it %s', async (_, more) => {
+  const { cluster, execute, read } = await start(more);
+  await execute({ random: 'both' });
+  const expected = await read(cluster.leader as Name);
+  for (const name of NAMES) expect(await read(name)).toEqual(expected);
+  expect(cluster.log.filter((line) => line.includes('takes a snapshot'))).toHaveLength(2);
+  await cluster.clock.advance(61_000);
+  const { length } = cluster.log;
+  await execute({});
+  for (const name of NAMES) expect(await read(name)).toEqual([...expected, 0]);
+  expect(cluster.log).toHaveLength(length);
+});
+
+it('wrong code on a follower changes no read, and can be rolled back', async () => {
+  const { cluster, execute, read } = await start({});
   const { follower } = cluster;
   const wrong = {
     stateMachine: { initial: [], apply: (): [number[], number] => [[7], 0] },
@@ -79,10 +103,7 @@ it('a rollback ends a difference that wrong code has caused, and the wrong code 
   await cluster.start(follower, wrong);
   await cluster.until(() => cluster.leader);
   await execute({});
-  await cluster.until(() => differing() === 3);
-  await expect(read(follower)).rejects.toMatchObject({ code: 'REPLICAS_DIFFER' });
-  await cluster.kill(follower);
-  await expect(cluster.start(follower, wrong)).rejects.toMatchObject({ code: 'REPLICATED_REPLAY_DIFFERS' });
+  expect(await read(follower)).toEqual([0]);
   await cluster.kill(follower);
   await cluster.start(follower);
   for (const name of NAMES) expect(await read(name)).toEqual([0]);
@@ -109,7 +130,7 @@ describe('an id that apply draws', () => {
   }
 
   it('is reported if followers stop at its use, and a rebuild lets them go on', async () => {
-    const { cluster, id, execute, reported, rebuild } = await startShop();
+    const { cluster, id, execute, reported, rebuild } = await startShop({ snapshots: LARGE, isImmutable: true });
     await execute(id);
     await reported();
     expect(cluster.node(cluster.follower).status().problem?.message).toContain('reference/replication.md');
@@ -117,13 +138,13 @@ describe('an id that apply draws', () => {
     for (const node of cluster.nodes.values()) expect(await cluster.settle(node.read(String))).toBe(String(id));
   });
 
-  it.each([0, 2_200_000])('can be used after a rebuild, with snapshots of %i bytes', async (bytes) => {
+  it.each([300_000, 2_200_000])('can be used after a rebuild, with snapshots of %i bytes', async (bytes) => {
     const snapshots = { save: (ids: unknown[]) => ids, restore: (ids: unknown[]) => ids, part: v.unknown() };
     const { cluster, id, execute, reported, rebuild } = await startShop({ initial: ['x'.repeat(bytes)], snapshots });
     await reported();
     await rebuild();
     expect(await execute(id)).toBeNull();
-    expect(cluster.log.some((line) => line.includes('too large to copy'))).toBe(bytes > 0);
+    expect(cluster.log.some((line) => line.includes('too large to copy'))).toBe(bytes > 300_000);
   });
 });
 

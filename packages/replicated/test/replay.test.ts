@@ -157,3 +157,77 @@ it('a shutdown keeps the log if a snapshot would lose a part of the state', asyn
   await cluster.start('a');
   expect(await total()).toBe(990);
 });
+
+describe.each<[string, Code, Code, number]>([
+  ['apply', till(1), till(2), 98],
+  ['initial state', till(1), till(1, { total: 1_000 }), 99],
+  ['apply that works in place', tillInPlace(1), tillInPlace(2), 98],
+])('a cluster that gets another %s', (_, before, after, sale) => {
+  it('keeps its state if each node joins it with an empty disk', async () => {
+    const { cluster, total } = await start(before, NAMES);
+    for (const name of NAMES) {
+      await cluster.wipe(name);
+      await cluster.start(name, { stateMachine: after, join: true });
+      expect(await total(name)).toBe(990);
+      await cluster.clock.advance(2_000);
+    }
+    for (const name of NAMES) expect(await total(name)).toBe(990);
+  });
+
+  it('has one result for each command during a rolling deployment', async () => {
+    const { cluster, total } = await start(before, NAMES);
+    let expected = 990;
+    for (const name of NAMES) {
+      await cluster.shutDown(name);
+      await cluster.start(name, { stateMachine: after });
+      for (const node of cluster.nodes.values()) {
+        await cluster.settle(node.execute(100));
+        expected += (cluster.leader as Name) <= name ? sale : 99;
+        for (const each of NAMES) expect(await total(each)).toBe(expected);
+      }
+    }
+  });
+
+  it.each([0, 7, 14, 21])('keeps each result if all nodes stop %i ms into a load', async (ms) => {
+    const { cluster, total } = await start(before, NAMES);
+    cluster.delayMs = 5;
+    let acknowledged = 10;
+    for (const node of cluster.nodes.values())
+      void (async () => {
+        for (; ; acknowledged++) await node.execute(100);
+      })().catch(() => {});
+    await cluster.clock.advance(100 + ms);
+    await cluster.settle(Promise.all(NAMES.map((name) => cluster.system(name).shutdown())));
+    for (const name of NAMES) await cluster.kill(name);
+    for (const name of NAMES) await cluster.start(name, { stateMachine: after });
+    const kept = await total();
+    expect(kept % 99).toBe(0);
+    expect(kept / 99).toBeGreaterThanOrEqual(acknowledged);
+    await cluster.settle(cluster.node('b').execute(100));
+    for (const name of NAMES) expect(await total(name)).toBe(kept + sale);
+  });
+});
+
+it('replicas that all differ from their log serve nothing and store nothing, until the former code leads', async () => {
+  const { cluster, total } = await start(till(1), NAMES);
+  const former = cluster.leader as Name;
+  const others = NAMES.filter((name) => name !== former);
+  // The leader opens its session, so that its next command enters the log at once.
+  await cluster.settle(cluster.node(former).execute(1));
+  for (const name of others) {
+    await total(name);
+    await cluster.shutDown(name);
+    await cluster.start(name, { stateMachine: till(2), raft: { snapshotBytes: 1 } });
+    await total(name);
+  }
+  cluster.isCut = (_, to) => to === former;
+  void cluster.node(former).execute(100).catch(String);
+  await cluster.clock.advance(20);
+  await cluster.kill(former);
+  cluster.isCut = () => false;
+  await cluster.clock.advance(5_000);
+  for (const name of others) await expect(total(name)).rejects.toMatchObject({ code: 'REPLICAS_DIFFER' });
+  await cluster.start(former);
+  await cluster.clock.advance(5_000);
+  for (const name of NAMES) expect(await total(name)).toBe(1_089);
+});

@@ -25,6 +25,8 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
    * The leader stores it in the entry that leads to this state.
    */
   hash?(state: State): string | undefined;
+  /** Only with `hash`: whether the state after the entry at `index` has the hash that a leader has stored there. */
+  hasHash?(state: State, hash: string, index: number): boolean;
   /** Only with `rehearse`: the version that introduced a command. Default 1. */
   since?(command: Command): number;
   /** Validates commands before they enter the log. */

@@ -20,6 +20,7 @@ import type { Rehearsal } from './safeguard-state.ts';
 // Raft assumes that all servers run the same state machine, which is not so during a deployment (no paper). The leader
 // therefore rehearses each command as it appends it, and records in the entry whether `apply` threw. A command that
 // threw there has no effect on any server. A server on which another command throws stops before that entry.
+// So does a server whose state lacks the hash that the leader has stored; rebuilds.ts lets it go on.
 
 export const rehearsalExtension = (stateMachine: StateMachine) =>
   ({
@@ -53,6 +54,17 @@ const MAX_ERROR_CHARACTERS = 4_096;
 export const lacksRehearsal = (server: RaftContext): boolean =>
   server.rehearsal === null || server.rehearsal === 'failed' || cannotApply(server);
 
+/** The hash in an entry, unless this server leads and has stored it. */
+const foreignHashIn = ({ leader, self, currentTerm }: RaftContext, entry: Entry): string | undefined =>
+  entry.kind === 'command' && !(leader === self && entry.term === currentTerm) ? entry.hash : undefined;
+
+/** Cuts `entries` after the last hash that this server must compare with its state. */
+export function untilLastHash(server: RaftContext, entries: readonly Entry[]) {
+  const at = entries.findLastIndex((entry) => foreignHashIn(server, entry) !== undefined);
+  if (at < 0) return { due: entries, hash: undefined };
+  return { due: entries.slice(0, at + 1), hash: foreignHashIn(server, entries[at] as Entry) };
+}
+
 /** Adds the checks of a request to its entries, which are the last of `entries`. */
 function withChecks({ checks }: Received<ClientRequest | ClientRequests>, entries: Entry[]): Entry[] {
   if (!checks) return entries;
@@ -84,11 +96,15 @@ export function recordedFailures({ rehearsal, log, lastApplied }: RaftContext, o
 const rehearsalGuards = {
   /** The leader first commits an entry of its term. A majority then has its log, so another server can be elected. */
   cannotApply: guard((server) => cannotApply(server) && termAt(server.log, server.commitIndex) === server.currentTerm),
-  /** A long backlog is applied in slices first, so that it does not block the server. */
-  mayBeginRehearsal: guard(
-    ({ rehearsal, log, lastApplied, settings }) =>
-      rehearsal === null && lastIndex(log) - lastApplied <= maxAppliedOf(settings),
-  ),
+  /**
+   * A long backlog is applied in slices first, so that it does not block the server. So are entries with hashes, or the
+   * leader could store hashes of a wrong state.
+   */
+  mayBeginRehearsal: guard((server) => {
+    const { rehearsal, log, lastApplied, settings } = server;
+    if (rehearsal !== null || lastIndex(log) - lastApplied > maxAppliedOf(settings)) return false;
+    return untilLastHash(server, log.slice(lastApplied)).hash === undefined;
+  }),
 };
 
 function rehearsalActions(stateMachine: StateMachine) {

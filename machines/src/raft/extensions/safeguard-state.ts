@@ -87,9 +87,9 @@ export interface RehearsalState {
   readonly rehearsal?: Rehearsal | 'failed' | null;
   /**
    * Only with `safeguards`: the committed entry at which `apply` threw here, but not on the leader;
-   * null if there is none.
+   * null if there is none. `differs`: instead, the state after that entry lacks the leader's hash.
    */
-  readonly unapplied?: { readonly index: number; readonly error: string } | null;
+  readonly unapplied?: { readonly index: number; readonly error: string; readonly differs?: true } | null;
 }
 
 export const rehearsals = ({ safeguards, machine }: SafeguardStart): RehearsalState =>

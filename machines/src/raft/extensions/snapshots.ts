@@ -121,7 +121,9 @@ const isInstalling = (server: RaftContext, reply: Received<InstallSnapshotReply>
   isSenderDiskRecognised(server, reply);
 
 const snapshotGuards = (stateMachine: StateMachine) => ({
-  logIsLong: guard((server) => stateMachine.snapshots !== undefined && isSnapshotDue(stateMachine, server)),
+  logIsLong: guard(
+    (server) => stateMachine.snapshots !== undefined && !server.unapplied && isSnapshotDue(stateMachine, server),
+  ),
   isInstalling: guard('InstallSnapshotReply', isInstalling),
   hasInstalled: guard('InstallSnapshotReply', (server, reply) => isInstalling(server, reply) && reply.done),
 });
@@ -130,7 +132,7 @@ const snapshotGuards = (stateMachine: StateMachine) => ({
  * Installs a snapshot (figure 13, receiver, rules 6 to 8). Keeps later entries only if the log matches the snapshot's
  * last entry.
  */
-const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snapshot) => {
+export const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snapshot) => {
   const { lastIncludedIndex, lastIncludedTerm, lastConfig, parts } = snapshot;
   const follows = termAt(server.log, lastIncludedIndex) === lastIncludedTerm;
   const later = follows ? server.configurations.filter(({ index }) => index > lastIncludedIndex) : [];

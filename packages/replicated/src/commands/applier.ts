@@ -66,6 +66,8 @@ export class CommandApplier<State, Command, Answer> {
       // The schema's output could lack fields that `save` has written.
       part: v.custom((value) => v.is(part, value), 'does not fit snapshots.part'),
       save: (state, maxBytes) => {
+        // A follower may ask for a snapshot because the leader's hashes are those of a spare that differs.
+        if (this.#bytes <= MAX_TESTED_BYTES) this.#spare.suspect();
         this.#spare.renew();
         return this.#ownParts(this.#codec.save(state, maxBytes));
       },

@@ -92,6 +92,21 @@ export class StateHasher<State> {
     return hash;
   }
 
+  /** Whether `state` has the hash that a leader has stored. That leader could afford the work. */
+  matches(state: State, isFrozen: boolean, hash: string): boolean {
+    const base = isFrozen ? this.#base : undefined;
+    const sum = new HashSum(base?.hash);
+    try {
+      for (const [item, sign] of base ? changedItems(base.state, state) : added(this.#itemsOf(state)))
+        if (item !== undefined) sum.add(item, sign);
+    } catch {
+      return false;
+    }
+    const own = sum.toString();
+    this.#base = isFrozen ? { state, hash: own } : undefined;
+    return own === hash;
+  }
+
   #giveUp(): undefined {
     this.#credit = 0;
     this.#cost = MAX_CREDIT;

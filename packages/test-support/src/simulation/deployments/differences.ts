@@ -55,5 +55,8 @@ export async function repairRandomApply(
     world.check('rebuilt replicas are equal', refusal !== undefined && `${node} does not start: ${refusal}`);
   }
   const { size } = new Set([...before, ...(await draws())]);
-  return world.check('rebuilt replicas are equal', size > 1 && `they have ${size} states before and after a restart`);
+  world.check('rebuilt replicas are equal', size > 1 && `they have ${size} states before and after a restart`);
+  await succeeds(world, 'a command succeeds', () => fleet.write(from, 1, 'unloads'));
+  // Within this time, the leader tries again to hash its state.
+  return world.sleep(10_000);
 }

@@ -37,8 +37,10 @@ export class Fleet {
   readonly logged = new Set<string>();
   /** The nodes whose clients are not judged, because these nodes cannot know that the journal exists. */
   readonly unaware = new Set<string>();
-  /** Whether `apply` has drawn random numbers, and the replicas are not rebuilt yet. */
+  /** Whether `apply` has changed, or has drawn random numbers and the replicas are not rebuilt yet. */
   mayDiffer = false;
+  /** The id of the last command. */
+  lastId: string | undefined;
   /** The highest fencing token that the app's database has seen. */
   highestToken = 0;
   readonly #cluster: 'synod' | 'staging';
@@ -126,10 +128,11 @@ export class Fleet {
   }
 
   /** Executes a command that the node's release knows. Returns the code of its error, if any. */
-  async write(node: string, kind?: number, draws = false): Promise<string | undefined> {
+  async write(node: string, kind?: number, draws: Command['draws'] = false): Promise<string | undefined> {
     const { release } = this.setups.get(node) as Setup;
     const id = `${this.machineOf(node)}:${++this.#commands}`;
     const command = { id, kind: kind ?? this.#random.pick([1, release]), amount: ONE_EURO[this.plan.schema], draws };
+    this.lastId = id;
     this.#checks.set(id, { release, runs: 0 });
     const history = this.#history;
     const isJudged = !this.unaware.has(node);

@@ -21,8 +21,33 @@ export async function changeApply(fleet: Fleet, members: readonly string[], rand
   if (refusal && refusal.code !== 'REPLICATED_REPLAY_DIFFERS') throw refusal;
   // A node that has the command in its snapshot may start. Each read checks the amounts.
   if (refusal) world.count(`refused: ${refusal.code}`);
-  else await succeeds(world, 'each replica catches up', () => fleet.read(node));
+  const joins = refusal && members.length > 2 && random.chance(0.5);
+  if (joins) {
+    world.erase(node);
+    fleet.mayDiffer = true;
+    await fleet.start(node, { nodes: members, join: true });
+  }
+  if (joins || !refusal) await succeeds(world, 'each replica catches up', () => fleet.read(node));
   await fleet.restart(node, { rewrites: undefined });
+  fleet.mayDiffer = false;
+}
+
+/** All nodes stop cleanly while a command is under way, and get code that books another amount for it. */
+export async function changeApplyOfAll(fleet: Fleet, members: readonly string[], random: RandomStream): Promise<void> {
+  const { world } = fleet;
+  for (const node of members) await succeeds(world, 'a command succeeds', () => fleet.write(node));
+  world.background(async () => void (await fleet.write(random.pick(members))));
+  await world.sleep(random.between(0, 20));
+  const rewrites = fleet.lastId;
+  await Promise.all(members.map((node) => fleet.stop(node, 'graceful stop')));
+  fleet.mayDiffer = true;
+  for (const node of members) {
+    const refusal = await fleet.start(node, { rewrites }).catch(String);
+    world.check('any code starts after a clean stop', refusal);
+  }
+  for (const node of members) await succeeds(world, 'each replica catches up', () => fleet.read(node));
+  for (const node of members) await fleet.restart(node, { rewrites: undefined });
+  fleet.mayDiffer = false;
 }
 
 /** Asks a member for a backup, while it is cut off from a group that has acknowledged a command. */

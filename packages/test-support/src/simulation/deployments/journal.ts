@@ -10,12 +10,17 @@ export interface Command {
   /** Euros before the schema, and cents after it. */
   readonly amount: number | string;
   /** Whether `apply` makes the mistake of drawing a random number. */
-  readonly draws: boolean;
+  readonly draws: boolean | 'unloads';
 }
 
 export interface Booking extends Pick<Command, 'id' | 'amount'> {
   readonly drawn: number;
+  /** Comes with a drawn number, until a command unloads it. */
+  readonly ballast?: readonly unknown[];
 }
+
+/** A leader stores no hashes of a state with this, so only comparisons find a difference. */
+const ballast = () => [new Date(0), ...upTo(4_000)];
 
 /** The amount with which a client books 100 cents. */
 export const ONE_EURO = { none: 100, number: 1, text: '1' } as const;
@@ -36,7 +41,7 @@ function schemaOf(release: number, { schema }: Plan, { checked }: Surroundings) 
       schema === 'text' ? v.string() : v.number(),
       v.transform((euros) => 100 * Number(euros)),
     ),
-    draws: v.boolean(),
+    draws: v.union([v.boolean(), v.literal('unloads')]),
   });
 }
 
@@ -54,7 +59,13 @@ export function journalOf(release: number, plan: Plan, around: Surroundings): St
       if (kind > release && (hasVersions || hasSchema)) return [journal, null];
       if (kind > release) throw new Error(`unknown command ${kind}`);
       const next = changesInPlace ? journal : [...journal];
-      next.push({ id, amount: id === around.rewrites ? 99 : amount, drawn: draws ? around.draw() : 0 });
+      next.push({
+        id,
+        amount: id === around.rewrites ? 99 : amount,
+        drawn: 0,
+        ...(draws === true && { drawn: around.draw(), ballast: ballast() }),
+      });
+      if (draws === 'unloads') for (const [at, { ballast: _, ...booking }] of next.entries()) next[at] = booking;
       if (id.endsWith('7')) throw new Error('the app refuses this command');
       return [next, null];
     },

@@ -5,7 +5,7 @@ import { injectNodeFault } from '../faults.ts';
 import type { SimulatedWorld } from '../world.ts';
 import { repairRandomApply } from './differences.ts';
 import type { Fleet } from './fleet.ts';
-import { backUpLagging, changeApply } from './guards.ts';
+import { backUpLagging, changeApply, changeApplyOfAll } from './guards.ts';
 import type { Change } from './plan.ts';
 import { Restores } from './restores.ts';
 import { checkService, succeeds } from './service.ts';
@@ -57,6 +57,7 @@ export class Operator {
       'recovery of several nodes': () => restores.onSeveralNodes(),
       'recovery beside a majority': () => restores.besideMajority(),
       'changed apply': () => changeApply(this.#fleet, this.#members, this.#random),
+      'changed apply of all': () => changeApplyOfAll(this.#fleet, this.#members, this.#random),
       'backup of a lagging node': () => backUpLagging(this.#fleet, this.#members, this.#random),
     };
     // A change returns false if the group has the wrong size for it.

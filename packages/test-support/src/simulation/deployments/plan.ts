@@ -6,7 +6,7 @@ const RESTORES = ['restore from one disk', 'restore from a backup', 'copy to sta
 
 const WRONG_RESTORES = ['recovery of several nodes', 'recovery beside a majority'] as const;
 
-const REFUSED = ['changed apply', 'backup of a lagging node'] as const;
+const REFUSED = ['changed apply', 'changed apply of all', 'backup of a lagging node'] as const;
 
 /** The actions of an operator on a group of replicas. */
 export const CHANGES = [
