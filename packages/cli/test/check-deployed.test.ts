@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { sendToEntity } from '@synod/entities';
-import { sendToActor } from '@synod/protocol';
+import { fromAsk, sendToActor } from '@synod/protocol';
 import { type AppOptions, searchMachine } from '@synod/testgen';
 import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
@@ -26,8 +26,8 @@ async function logsOf(machine: AnyStateMachine, name: string, options: AppOption
 
 it.each([
   ['r@b', true, {}, '1 12'],
-  ['r@b', true, { drops: 1 }, '1 12 2'],
-  ['r@b', true, { crashes: 1 }, '1 12 2'],
+  ['r@b', true, { drops: 1 }, '1 12'],
+  ['r@b', true, { crashes: 1 }, '1 12'],
   ['r@b', true, { reorder: true }, '1 12 2 21'],
   ['r@a', true, { drops: 1, crashes: 1, reorder: true }, '1 12'],
   ['r@a', false, { crashes: 1 }, '1 11 112 12 121 1212'],
@@ -38,6 +38,41 @@ it.each([
     { address, machine: receiver, persist: true },
   ];
   expect(await logsOf(sender, address, { deploy, outside: [], crashes: 0, drops: 0, ...faults })).toBe(logs);
+});
+
+it('leaves a gap only before a message that was sent after the loss', async () => {
+  const send = (n: number) => sendToActor('r@b', { type: 'N', n }) as never;
+  const sender = createMachine({
+    initial: 'a',
+    states: { a: { entry: [send(1), send(2)], after: { 70000: 'b' } }, b: { entry: send(3) } },
+  });
+  const deploy = [{ address: 's@a' }, { address: 'r@b', machine: receiver }];
+  expect(await logsOf(sender, 'r@b', { deploy, outside: [], crashes: 0, drops: 1 })).toBe('1 12 123 13 3');
+});
+
+it.each<[string, (asker: unknown, log: unknown) => boolean, string]>([
+  ['that the request breaks', (_, log) => log === '', 'unknown'],
+  ['that the request keeps', (asker, log) => asker !== 'done' || log === '1', 'unknown'],
+  ['that a failed request breaks', (asker) => asker !== 'failed', 'violated'],
+])('judges a rule %s, although no request reaches a deployed machine', async (_, rule, verdict) => {
+  const input = { to: 'r@b', message: { type: 'N', n: 1 } };
+  const asker = createMachine({
+    initial: 'a',
+    states: { a: { invoke: { src: fromAsk(), input, onDone: 'done', onError: 'failed' } }, done: {}, failed: {} },
+  } as never);
+  const result = await searchMachine(asker, {
+    deploy: [{ address: 's@a' }, { address: 'r@b', machine: receiver }],
+    outside: [],
+    crashes: 0,
+    properties: [
+      {
+        name: 'rule',
+        kind: 'always',
+        holds: ({ machines: all }) => rule(all['s@a']?.value, Object(all['r@b']?.context).log),
+      },
+    ],
+  });
+  expect(result.verdict).toBe(verdict);
 });
 
 it('delivers the messages of entities once and in order, or tells the sender', async () => {

@@ -18,6 +18,7 @@ import { doubtfulValuesOf, guessOfValue, undescribedStepsOf } from './invented-v
 import { guessOfStandIn } from './package-stand-ins.ts';
 import { refusalIn, unknownKeyIn } from './refusals.ts';
 import { replacementIn } from './replacements.ts';
+import { guessOfRequest } from './requests.ts';
 import { examineError, type RunError } from './run-error.ts';
 import { guessOfSender } from './sender-guesses.ts';
 import { guessOfService, missingServiceIn } from './services.ts';
@@ -33,7 +34,9 @@ export function guessOf(app: App, suspect: Suspect): Guess | undefined {
   // XState delivers an event for a missing actor to its sender, which may loop or have stopped.
   const missing = ['error', 'loop', 'stopped'].includes(kind) && !suspect.isStuck && missingActorIn(app, suspect, run);
   const guess = missing || (kind === 'error' && guessOfError(app, suspect, run)) || emptyTextIn(app, suspect, run);
-  return guess ?? guessOfService(app, suspect, run) ?? guessOfSender(app, suspect, run);
+  return (
+    guess ?? guessOfService(app, suspect, run) ?? guessOfSender(app, suspect, run) ?? guessOfRequest(app, suspect, run)
+  );
 }
 
 function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefined {

@@ -120,9 +120,15 @@ export class AppDraft {
     this.state.released = withReleased(this.state, member, releases);
   }
 
+  /** Ends a session, which also loses the later messages that are in flight in it. With `reorder`, there are none. */
   lose(message: MessageInFlight): void {
     if (!message.isAtRisk) this.spend('drops');
-    this.state.messages = this.state.messages.filter((each) => each !== message);
+    const first = this.state.messages.indexOf(message);
+    const isLost = ({ from, to, isAtRisk }: MessageInFlight, at: number) =>
+      this.#app.options.reorder
+        ? at === first
+        : at >= first && from === message.from && to === message.to && isAtRisk === message.isAtRisk;
+    this.state.messages = this.state.messages.filter((each, at) => !isLost(each, at));
   }
 
   deliver(message: MessageInFlight, input: Input): void {

@@ -1,22 +1,22 @@
-import { parentOf, pathOf, systemActorKindOf } from '@synod/statechart/internal';
+import { type PureActorState, parentOf, pathOf, systemActorKindOf } from '@synod/statechart/internal';
 import { SYSTEM_EVENT_TYPES, sendingKindOf, systemEventsOf } from '../../payloads/system-actors.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { asRecord } from '../../values/as-record.ts';
+import type { App } from '../model/app.ts';
 import type { ActorInState } from './actor-in-state.ts';
 import { canSendNow, hasCases } from './callbacks.ts';
 import { hasErrorHandler } from './failing-actors.ts';
-import { titleOfActor } from './step-payload.ts';
+
+/** The name of the deployed machine that an actor of `fromAsk` asks. Its request does not reach that machine. */
+export const askedMemberOf = (app: App, { ref, input }: PureActorState): string | undefined =>
+  systemActorKindOf(ref.logic) === 'ask' ? app.members.get(String(asRecord(input).to))?.name : undefined;
 
 /** Lists the steps of an actor of `fromWatch` or `fromRegistry`. Undefined for other actors, and for `relay` cases. */
 export function stepsOfSystemActor(at: ActorInState): readonly AppStep[] | undefined {
   const { app, state, member, world, actor } = at;
   const { ref, path, input } = actor;
-  if (systemActorKindOf(ref.logic) === 'ask' && app.members.has(String(asRecord(input).to)))
-    app.assumptions.add(
-      'outer',
-      'Requests that get an invented reply, and do not reach their actor',
-      titleOfActor(actor),
-    );
+  const asked = askedMemberOf(app, actor);
+  if (asked) app.addNamedGap(`ask:${asked}`, `The check does not deliver the requests of fromAsk to ${asked}.`);
   const kind = sendingKindOf(ref.logic);
   if (!kind || hasCases(member, actor, 'relay')) return undefined;
   const type = SYSTEM_EVENT_TYPES[kind];

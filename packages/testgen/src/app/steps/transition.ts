@@ -201,9 +201,8 @@ function planMessage(
   const message = state.messages.filter((each) => each.to === to && each.from.name === step.from)[nth];
   if (!message) return undefined;
   const isReliable = to.isEntity || message.from.node === to.node;
-  if (nth > 0 && (isReliable || !app.options.reorder)) return undefined;
   if ('deliver' in step) {
-    if (state.down.includes(to.node)) return undefined;
+    if (state.down.includes(to.node) || (nth > 0 && (isReliable || !app.options.reorder))) return undefined;
     const input = { action: { kind: 'send', event: message.event }, guards, draw, sender: step.from } as const;
     return { step: { ...step, deliver: message.event }, input, apply: (draft) => draft.deliver(message, input) };
   }

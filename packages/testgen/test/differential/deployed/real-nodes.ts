@@ -85,8 +85,11 @@ export class RealNodes {
       const on = each.to;
       const isDown = this.#down.has(nodeOf(each.to));
       const nth = this.#flying.filter(({ to }) => to === on).indexOf(each);
-      if (nth > 0 && !reorder) return [];
-      return [!isDown && { on, nth, deliver: each.message }, (isDown || drops > 0) && { on, nth, lose: each.message }];
+      const isNext = nth === 0 || reorder;
+      return [
+        isNext && !isDown && { on, nth, deliver: each.message },
+        (isDown ? isNext : drops > 0) && { on, nth, lose: each.message },
+      ];
     });
     const ofNodes = this.#allNodes.map((node) =>
       this.#down.has(node) ? { restart: node } : crashes > 0 && { crash: node },
@@ -124,8 +127,11 @@ export class RealNodes {
   #land({ on = '', nth = 0, deliver, lose }: Move): void {
     const flying = this.#flying.filter(({ to }) => to === on)[nth];
     if (!flying || Object(flying.message).n !== (deliver ?? lose)?.n) throw new Error('No such message is in flight.');
-    this.#flying.splice(this.#flying.indexOf(flying), 1);
-    if (deliver || this.#down.has(nodeOf(on))) flying.deliver();
+    // The end of a session loses all that is unconfirmed.
+    const later = this.#flying.filter(({ to }) => to === on).slice(nth + 1);
+    const landed = [flying, ...(lose && !this.#left.reorder ? later : [])];
+    for (const each of landed) this.#flying.splice(this.#flying.indexOf(each), 1);
+    if (deliver || this.#down.has(nodeOf(on))) for (const each of landed) each.deliver();
     else this.#left.drops--;
   }
 
@@ -157,7 +163,7 @@ export class RealNodes {
 
   async #startNode(node: string): Promise<void> {
     const system = await this.#nodes.start(node, { clock: this.#clockOf(node), seed: 1 + this.#down.size });
-    // A check may lose any message, as the end of a session does. So the moves act on the messages themselves.
+    // The moves end sessions at any time, so they act on the messages themselves.
     const { sessions } = (system as unknown as { post: { sessions: Record<'send' | 'bypass', unknown> } }).post;
     sessions.send = sessions.bypass;
     for (const member of this.#plan.members)
