@@ -1,5 +1,13 @@
 import { type CheckConfiguration, SynodError } from '@synod/protocol';
-import { checkModelSettings, isRefusal, NO_WARNINGS, type Roles, withRoles } from '@synod/protocol/internal/verify';
+import {
+  checkModelSettings,
+  isRefusal,
+  NO_WARNINGS,
+  nameOfField,
+  PropertyFields,
+  type Roles,
+  withRoles,
+} from '@synod/protocol/internal/verify';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { counterexampleOf } from './counterexample.ts';
 import { configurationOfSearch, mergeDraws } from './draws.ts';
@@ -25,6 +33,9 @@ const VIOLATION_MESSAGES = {
 const SAMPLED = 'only a sample of the orders of keys, Maps and Sets was tested; check without "symmetry" to test all';
 
 const SWAPPED = 'its symmetry was tested only for swaps of two nodes; check without "symmetry" to test all orders';
+
+/** In this many first states, a check sees which fields the properties read. Later, it takes samples. */
+const EXAMINED_STATES = 1_000;
 
 const NONE = Number.POSITIVE_INFINITY;
 
@@ -70,7 +81,8 @@ class CheckRun {
   readonly #configuration: CheckConfiguration;
   readonly #options: CheckOptions;
   readonly #searchOf: (draw: number) => SoundSearch;
-  readonly #findings: AuditFindings = { warnings: [], fixed: [] };
+  readonly #fields = new PropertyFields(EXAMINED_STATES);
+  readonly #findings: AuditFindings = { warnings: [], fixed: [], fields: this.#fields };
   readonly #roles: Roles;
   #search: SoundSearch;
   #draw = 0;
@@ -166,15 +178,20 @@ class CheckRun {
     };
   }
 
-  /** Lets the warnings and the fixed time decide the verdicts. */
+  /** Lets the warnings, the missing fields and the fixed time decide the verdicts. */
   #withFindings(properties: readonly PropertyResult[]): readonly PropertyResult[] {
     const { warnings, fixed } = this.#findings;
     const { strict } = this.#options;
-    const lacksTime = fixed.some(({ value }) => value === 'time') && !this.#configuration.accept?.includes('time');
+    const { accept = [] } = this.#configuration;
+    const lacksTime = fixed.some(({ value }) => value === 'time') && !accept.includes('time');
     const judged = properties.map((each): PropertyResult => {
       // A run that was found is possible at any time. That none was found may be due to the time.
-      const isOpen = lacksTime && !each.trace && each.verdict !== 'unknown';
-      return isOpen ? { ...each, verdict: 'unknown', message: TIME_STANDS_STILL } : each;
+      if (each.trace || each.verdict === 'unknown') return each;
+      const [field] =
+        this.#fields.readBy(each).find(([name, isPresent]) => !isPresent && !accept.includes(nameOfField(name))) ?? [];
+      if (field === undefined) return lacksTime ? { ...each, verdict: 'unknown', message: TIME_STANDS_STILL } : each;
+      const message = `it reads context.${field}, which no node has had; correct the name, give the field an initial value, or add to the specification: accept: ['${nameOfField(field)}']`;
+      return { ...each, verdict: 'unknown', message };
     });
     const { name, kind } = NO_WARNINGS;
     const hasRun = judged.some((each) => each.name === name && each.trace);

@@ -44,3 +44,24 @@ it('replays a counterexample with status 1 until the model is fixed', async () =
   expect((await synod('replay', file, '--module', FIXTURE)).code).toBe(1);
   expect((await synod('replay', file, '--module', await moduleWith([], 'knock'))).code).toBe(0);
 });
+
+it('replays a counterexample with status 0 if its steps repeat and keep the corrected rule', async () => {
+  const file = join(await emptyDirectory(), 'found.json');
+  await synod('check', FIXTURE, '--save', file);
+  expect((await synod('replay', file, '--module', await moduleWith([], 'push', 'lenient'))).code).toBe(0);
+});
+
+const SIM = ['sim', '--simulation', 'calm', '--seconds', '1', '--faults', 'none', '--no-save'];
+
+it.each([
+  ['misspelt', 'field:context.isOpne', ['check']],
+  ['misspelt step', 'field:context.isOpne', [...SIM, '--seed', '1']],
+  ['unreached', 'unused:Opens', [...SIM, '--seeds', '1..2', '--workers', '1']],
+])(
+  'the verdict on a rule that is %s is unknown, unless %s is accepted',
+  async (rule, name, [command = '', ...flags]) => {
+    const run = async (accept: string[]) => synod(command, await moduleWith([], 'knock', rule, accept), ...flags);
+    expect(await run([])).toMatchObject({ code: 3, out: expect.stringContaining(`accept: ['${name}']`) });
+    expect((await run([name])).code).toBe(0);
+  },
+);

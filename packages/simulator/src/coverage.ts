@@ -15,6 +15,11 @@ export interface Coverage {
   readonly transitions: Readonly<Record<string, RoleCoverage>>;
   /** For each `sometimes` property, whether it was reached. */
   readonly sometimes: Readonly<Record<string, boolean>>;
+  /**
+   * Whether some run has met each premise of the properties, apart from those that `accept` names. `unused:NAME` is met
+   * if a `sometimes` or the `when` of a `leadsTo` property was true, and `field:context.FIELD` if a node had that field.
+   */
+  readonly premises: Readonly<Record<string, boolean>>;
   /** The clients' operations. Those that neither returned nor failed are open. */
   readonly operations: { readonly invoked: number; readonly returned: number; readonly failed: number };
   /** The number of faults that took effect, by kind. Each kind that was asked for is listed, also with 0. */
@@ -91,18 +96,18 @@ export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
     const taken = [...theirs.taken, ...theirs.missing.filter((ref) => ours.has(ref))];
     return [role, { taken: taken.sort(), missing: theirs.missing.filter((ref) => !ours.has(ref)) }];
   });
-  const sometimes = Object.entries(b.sometimes).map(([name, reached]) => [
-    name,
-    reached || (a.sometimes[name] ?? false),
-  ]);
   return {
     transitions: { ...a.transitions, ...Object.fromEntries(transitions) },
-    sometimes: { ...a.sometimes, ...Object.fromEntries(sometimes) },
+    sometimes: either(a.sometimes, b.sometimes),
+    premises: either(a.premises, b.premises),
     operations: added(a.operations, b.operations),
     faults: added(a.faults, b.faults),
     checks: added(a.checks, b.checks),
   };
 }
+
+const either = (a: Coverage['sometimes'], b: Coverage['sometimes']): Coverage['sometimes'] =>
+  Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, a[name] === true || b[name] === true]));
 
 /** Adds counts by name. Names are sorted, so the result does not depend on the order of the runs. */
 function added<Counts extends object>(a: Counts, b: Counts): Counts {

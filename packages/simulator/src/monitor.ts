@@ -1,6 +1,12 @@
 import type { Address, NodeView, Oracle, Property } from '@synod/protocol';
 import type { NetworkView, StateProperty, StepProperty } from '@synod/protocol/internal/define';
-import { evaluateProperty, evaluateWithoutNetwork, type ObservedStep } from '@synod/protocol/internal/verify';
+import {
+  evaluateProperty,
+  evaluateWithoutNetwork,
+  nameOfField,
+  type ObservedStep,
+  type PropertyFields,
+} from '@synod/protocol/internal/verify';
 import { propertyBit, TrackedViews } from './tracked.ts';
 import type { Violation } from './violation.ts';
 
@@ -27,7 +33,9 @@ export class PropertyMonitor {
   readonly #awaited = new Set<StateProperty>();
   /** The `leadsTo` properties awaited since the faults healed. Later ones may lack the time to come true. */
   #overdue = new Set<StateProperty>();
-  #wasTriggered = false;
+  readonly #triggered = new Set<StateProperty>();
+  readonly #properties: readonly Property[];
+  readonly #fields: PropertyFields | undefined;
   readonly #numbers: ReadonlyMap<StateProperty, number>;
   readonly #reached = new Set<StateProperty>();
   readonly #onViolation: (violation: Omit<Violation, 'atMs'>) => void;
@@ -42,7 +50,10 @@ export class PropertyMonitor {
     properties: readonly Property[],
     onViolation: (violation: Omit<Violation, 'atMs'>) => void,
     onReached: (property: string) => void = () => {},
+    fields?: PropertyFields,
   ) {
+    this.#properties = properties;
+    this.#fields = fields;
     this.#views = new TrackedViews(views);
     this.#onViolation = onViolation;
     this.#onReached = onReached;
@@ -65,9 +76,20 @@ export class PropertyMonitor {
     return Object.fromEntries(this.#sometimes.map((property) => [property.name, this.#reached.has(property)]));
   }
 
+  /** See `Coverage.premises`. */
+  get premises(): readonly (readonly [name: string, isMet: boolean])[] {
+    const read = this.#properties.flatMap((property) => this.#fields?.readBy(property) ?? []);
+    return [
+      ...[...this.#sometimes, ...this.#responses].map(
+        (each) => [`unused:${each.name}`, this.#reached.has(each) || this.#triggered.has(each)] as const,
+      ),
+      ...read.map(([field, isPresent]) => [nameOfField(field), isPresent] as const),
+    ];
+  }
+
   /** Whether the run has had to satisfy an `eventually` or `leadsTo` property. */
   get hasLiveness(): boolean {
-    return this.#eventually.length > 0 || this.#wasTriggered;
+    return this.#eventually.length > 0 || this.#triggered.size > 0;
   }
 
   get goalReached(): boolean {
@@ -93,6 +115,7 @@ export class PropertyMonitor {
   update(actor: number, view: NodeView, stepped: boolean): void {
     const before = this.#views.at(actor);
     this.#due |= this.#views.update(actor, view);
+    this.#fields?.see(this.#properties, this.#views.plain);
     if (stepped) {
       for (const property of this.#steps) {
         if (!evaluateProperty(property.name, () => property.holds(before, view))) this.#broken(property, view.actor);
@@ -140,7 +163,7 @@ export class PropertyMonitor {
 
   #follow(property: StateProperty): void {
     if (this.#holds(property, property.when)) {
-      this.#wasTriggered = true;
+      this.#triggered.add(property);
       this.#awaited.add(property);
     }
     if (!this.#awaited.has(property) || !this.#holds(property)) return;

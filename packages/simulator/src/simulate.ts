@@ -6,6 +6,7 @@ import {
   isAccepted,
   isRefusal,
   LINEARIZABILITY,
+  PropertyFields,
   type ProtocolWarning,
   withRoles,
 } from '@synod/protocol/internal/verify';
@@ -131,6 +132,7 @@ class SimulationRun {
       configuration.properties,
       (violation) => this.#violated(violation),
       options.onReached,
+      new PropertyFields(),
     );
     if (this.#isRunning) this.#monitor.check();
     this.#checkNetwork();
@@ -220,7 +222,7 @@ class SimulationRun {
   }
 
   #coverage(): Coverage {
-    const { properties, oracles = [], object } = this.#plan.configuration;
+    const { properties, oracles = [], object, accept = [] } = this.#plan.configuration;
     const { invoked, returned, failed } = this.#history;
     const { echoes, steps } = this.#cluster;
     const hasSafety =
@@ -229,6 +231,7 @@ class SimulationRun {
     return {
       transitions: this.#counter.transitions,
       sometimes: this.#monitor.sometimes,
+      premises: Object.fromEntries(this.#monitor.premises.filter(([name]) => !accept.includes(name))),
       operations: { invoked, returned, failed },
       faults: {
         ...Object.fromEntries(this.#plan.asked.map((kind) => [kind, 0])),

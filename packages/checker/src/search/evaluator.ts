@@ -132,6 +132,7 @@ export class PropertyEvaluator {
   #evaluate(row: StateVector): number {
     const views = this.#space.views(row);
     const network = new LazyNetworkView(this.#space, row);
+    this.#space.fields?.see(this.#space.configuration.properties, views);
     const values: (boolean | undefined)[] = [];
     for (let at = 0; at < this.#conditions.length; at++) {
       const { name, declared, builtIn } = this.#conditions[at] as Condition;

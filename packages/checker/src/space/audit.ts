@@ -7,6 +7,7 @@ import {
   auditStep,
   isAccepted,
   NO_WARNINGS,
+  type PropertyFields,
   type ProtocolWarning,
 } from '@synod/protocol/internal/verify';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
@@ -20,6 +21,7 @@ import type { VariantScope } from './variants.ts';
 export interface AuditFindings {
   readonly warnings: ProtocolWarning[];
   readonly fixed: FixedValue[];
+  readonly fields?: PropertyFields;
 }
 
 /** The parts of a state space that an audit reads. */

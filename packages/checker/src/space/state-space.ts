@@ -65,6 +65,8 @@ export class StateSpace {
   readonly configuration: CheckConfiguration;
   readonly properties: readonly ModelProperty[];
   readonly scope: VariantScope;
+  /** Records the fields that the properties read, in the search of a check. */
+  readonly fields: AuditFindings['fields'];
   readonly histories: HistorySummaries | undefined;
   readonly actors: readonly ModelActor[];
   readonly inboxes: readonly Inboxes[];
@@ -116,6 +118,7 @@ export class StateSpace {
     const { members, network, properties, object, symmetry } = configuration;
     this.properties = object ? [...properties, LINEARIZABILITY] : properties;
     this.histories = object && new HistorySummaries(object, symmetry?.nodes ?? []);
+    this.fields = findings?.fields;
     const isAudited = findings !== undefined || properties.includes(NO_WARNINGS);
     const found = findings ?? { warnings: [], fixed: [] };
     const auditOf = isAudited ? (actor: ModelActor) => new ActorAudit(this, actor, found) : undefined;

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { writeText } from '@synod/files/internal';
 import { syntaxOfFile } from '@synod/files/internal/modules';
-import type { NarratedStory } from '@synod/inspector/internal';
+import type { JudgedProperty, NarratedStory } from '@synod/inspector/internal';
 import { isSynodError, type Specification } from '@synod/protocol';
 import { joinEscaped } from '@synod/protocol/internal/values';
 import { asTest, type ReplayFile, replay } from '@synod/simulator';
@@ -136,10 +136,19 @@ async function takeAgain(
   }
 }
 
+/** A run lacks progress if the property is false at its end, or within its cycle. */
+function isBroken({ kind, changes = [] }: JudgedProperty, circleFrom = Infinity): boolean {
+  if (kind === 'assertion') return true;
+  const isProgress = kind === 'eventually' || kind === 'leadsTo';
+  return changes.some(([at, holds], index) => !holds && (!isProgress || at >= circleFrom || !changes[index + 1]));
+}
+
 function whyNotRepeatable(specification: Specification, file: CounterexampleFile): string | undefined {
   try {
-    labOfCounterexample(specification, file);
-    return undefined;
+    const { verdicts } = labOfCounterexample(specification, file).first;
+    const judged = verdicts?.properties.find(({ name }) => name === file.property);
+    if (file.verdict !== 'violated' || (judged && isBroken(judged, verdicts?.circleFrom))) return undefined;
+    return `The steps are the same, but no longer violate "${file.property}".`;
   } catch (error) {
     if (isSynodError(error, 'RUN_NOT_REPEATABLE')) return error.message;
     throw error;

@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import { writeText } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
+import { stringLiteral } from '@synod/protocol/internal/values';
 import { type SimulationResult, type SwarmResult, swarm, whyNothingChecked } from '@synod/simulator';
 import {
   type Coverage,
@@ -13,7 +14,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
 import { createProgressBar, createStatusLine } from '@synod/terminal/progress';
-import { countWarnings, VERDICT_EXIT, verdictLine } from '../verdict.ts';
+import { countWarnings, VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { describeRunSize, describeSimulation, describeSwarm, describeSwarmProgress } from './describe.ts';
 import { runSimulation, type SimOutcome } from './run.ts';
 import { describeExplanation, describeStory } from './story.ts';
@@ -62,10 +63,9 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
       return EXIT.unknown;
     }
     const replay = save(plan, seed, outcome, output);
-    const text = story
-      ? [describeStory(story), '', describeSimulation(result)]
-      : [describeSimulation(result), ...describeExplanation(explanation)];
-    const verdict = verdictOf(result.violations.length > 0, result.coverage);
+    const verdict = verdictOf(plan, result.violations.length > 0, result.coverage);
+    const described = describeSimulation(result, verdict.reason);
+    const text = story ? [describeStory(story), '', described] : [described, ...describeExplanation(explanation)];
     const more = { ...verdict, complete: true, replay: replay ?? null, ...(story && { story }) };
     text.push(verdictLine(verdict.verdict, [...boundsOf(plan, 1, `seed ${seed}`), countWarnings(result)]));
     output.result(text.join('\n'), { ...about, ...result, ...more, ...(explanation && { explanation }) });
@@ -91,20 +91,23 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     const replay = first === undefined || !outcome ? undefined : save(plan, first, outcome, output);
     const violations = result.failing.flatMap(({ seed, violations }) => violations.map((each) => ({ seed, ...each })));
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
-    const verdict = verdictOf(result.failing.length > 0, result.coverage, result.complete);
+    const verdict = verdictOf(plan, result.failing.length > 0, result.coverage, result.complete);
     const explanation = explanationOf(outcome)?.map((line, at) => (at === 0 ? `Seed ${first}: ${line}` : line));
     const last = verdictLine(verdict.verdict, [
       ...boundsOf(plan, result.runs, `seeds ${range}`),
       countWarnings(result),
     ]);
-    output.result([describeSwarm(result, range), ...describeExplanation(explanation), last].join('\n'), {
-      ...about,
-      ...result,
-      ...verdict,
-      violations,
-      replay: replay ?? null,
-      ...(explanation && { explanation }),
-    });
+    output.result(
+      [describeSwarm(result, range, verdict.reason), ...describeExplanation(explanation), last].join('\n'),
+      {
+        ...about,
+        ...result,
+        ...verdict,
+        violations,
+        replay: replay ?? null,
+        ...(explanation && { explanation }),
+      },
+    );
     return VERDICT_EXIT[verdict.verdict];
   });
 }
@@ -122,10 +125,24 @@ const boundsOf = ({ options }: SimPlan, runs: number, seeds: string): readonly s
 ];
 
 /** Runs without a violation pass only if they are complete and have checked something. */
-function verdictOf(isViolated: boolean, coverage: Coverage, isComplete = true) {
+function verdictOf(
+  plan: SimPlan,
+  isViolated: boolean,
+  coverage: Coverage,
+  isComplete = true,
+): { readonly verdict: Verdict; readonly reason?: string } {
   if (isViolated) return { verdict: 'violated' } as const;
-  const reason = isComplete ? whyNothingChecked(coverage) : 'stopped before all seeds had run';
+  const reason = isComplete
+    ? (whyNothingChecked(coverage) ?? whyPremisesLack(plan, coverage))
+    : 'stopped before all seeds had run';
   return reason === undefined ? ({ verdict: 'passed' } as const) : ({ verdict: 'unknown', reason } as const);
+}
+
+/** The tests of a built-in protocol show that its properties apply, so a few runs need not show it again. */
+function whyPremisesLack({ reference }: SimPlan, { premises }: Coverage): string | undefined {
+  const names = Object.keys(premises).filter((name) => !premises[name]);
+  if (names.length === 0 || reference.from !== undefined) return undefined;
+  return `a property never applied, or reads a field that no node has had; correct it, run more seeds, or add to the specification: accept: [${names.sort().map(stringLiteral).join(', ')}]`;
 }
 
 async function swarmOf(plan: SimPlan, seeds: SeedRange, output: Output, signal: AbortSignal): Promise<SwarmResult> {

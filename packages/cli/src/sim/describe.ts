@@ -13,20 +13,21 @@ const rate = (simulated: number, wall: number): string =>
   `${simulated.toFixed(1)} simulated seconds in ${wall.toFixed(2)} s (${formatCount(simulated / Math.max(wall, 0.001))} times real time)`;
 
 /** The verdict of runs without a violation. */
-function passed(text: string, coverage: Coverage): string {
-  const reason = whyNothingChecked(coverage);
-  return reason === undefined ? successLine(text) : paint('yellow', `unknown: ${reason}`, process.stdout);
+function passed(text: string, coverage: Coverage, reason = whyNothingChecked(coverage)): string {
+  return reason === undefined ? successLine(text) : paint('yellow', `unknown: ${forTerminal(reason)}`, process.stdout);
 }
 
 /** The result of a run as text. */
-export function describeSimulation(result: SimulationResult): string {
+export function describeSimulation(result: SimulationResult, whyUnknown?: string): string {
   const { seed, steps, simulatedSeconds, wallSeconds, violations, schedule, coverage, drawn, nodes, clients } =
     forTerminal(result);
   return [
     `seed ${seed}: ${formatCount(steps)} steps, ${schedule.length} faults, ${rate(simulatedSeconds, wallSeconds)}.`,
     ...(drawn ? [`drawn from the seed: ${countWithNoun(nodes, 'node')}, ${countWithNoun(clients, 'client')}`] : []),
     ...(drawn ?? []).map((line) => `  ${line}`),
-    ...(violations.length > 0 ? violations.map(describeViolation) : [passed('no property was violated', coverage)]),
+    ...(violations.length > 0
+      ? violations.map(describeViolation)
+      : [passed('no property was violated', coverage, whyUnknown)]),
     ...describeCoverage(coverage),
     ...describeWarnings(result),
   ].join('\n');
@@ -41,7 +42,7 @@ export const describeSwarmProgress = ({ failing, simulatedSeconds, wallSeconds, 
   ].join(' · ');
 
 /** The result of a range of seeds as text, with the failing seeds at the end. */
-export function describeSwarm(result: SwarmProgress, seeds: string): string {
+export function describeSwarm(result: SwarmProgress, seeds: string, whyUnknown?: string): string {
   const { runs, of, failing, steps, simulatedSeconds, wallSeconds, coverage } = forTerminal(result);
   const part = runs === of ? formatCount(runs) : `${formatCount(runs)} of ${formatCount(of)}`;
   return [
@@ -49,7 +50,7 @@ export function describeSwarm(result: SwarmProgress, seeds: string): string {
     ...describeCoverage(coverage),
     ...describeWarnings(result),
     ...(failing.length === 0
-      ? [passed('no seed failed', coverage)]
+      ? [passed('no seed failed', coverage, whyUnknown)]
       : [
           failureLine(`${formatCount(failing.length)} failing seed${failing.length === 1 ? '' : 's'}:`),
           ...describeFailing(failing),

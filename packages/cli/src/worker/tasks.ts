@@ -111,6 +111,7 @@ export const RemoteSeedsResult = v.object({
   coverage: v.object({
     transitions: v.record(v.string(), v.object({ taken: texts, missing: texts })),
     sometimes: v.record(v.string(), v.boolean()),
+    premises: v.record(v.string(), v.boolean()),
     operations: v.object({ invoked: count, returned: count, failed: count }),
     faults: v.record(v.string(), count),
     checks: v.object({ safety: count, progress: count, forks: count, histories: count, unjudgedHistories: count }),

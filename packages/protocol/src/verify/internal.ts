@@ -23,6 +23,7 @@ export { type FaultOptions, pickFaultOptions, withFaults } from './fault-options
 export { isOperationEvent, LINEARIZABILITY } from './history.ts';
 export type { Exercise, ExerciseStep, LessonRequest, PlayedCluster, VisitorActions } from './lesson.ts';
 export type { ExerciseText, MessageInFlight, OfferedRequest, PlayedCurve, PlayState } from './play-state.ts';
+export { nameOfField, PropertyFields } from './rule-fields.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
 export { withMutant } from './specification.ts';
