@@ -102,14 +102,35 @@ it('writes a regression test that reads the types of promises', async () => {
 
 it.each([
   ['cases = { input: [] }', 'cases has no option "input"; the closest name is "inputs".'],
-  ['chek = { maxEvents: 2 }', 'app.mjs exports "chek", which no command uses; name it "check".'],
-  ['propertys = [{ holds: () => true }]', 'name it "properties"'],
-])('refuses a misspelt export or key: %s', async (exported, error) => {
+  ['options = { outside: [] }', 'app.mjs exports "options", which no command uses; name it "check".'],
+  ["rules = [{ name: 'Any', kind: 'always', holds: () => true }]", 'name it "properties"'],
+  ['samples = { actors: { load: { done: [1] } } }', 'name it "cases"'],
+])('refuses an export or key that would be ignored: %s', async (exported, error) => {
   const file = await moduleWith(`export { soundMachine } from '${MODULE}'; export const ${exported};`);
   expect(await synod('check', file, '--max-depth', '1')).toMatchObject({
     code: 2,
     err: expect.stringContaining(error),
   });
+});
+
+it('leaves the ordinary exports of a module alone', async () => {
+  const file = await moduleWith(`export { soundMachine } from '${MODULE}';
+    export const checks = { maxEvents: 2 }, casse = { actors: { load() {} } }, log = { events: { 2024: ['a'] } };
+    export const form = { inputs: ['name'] }, accounts = [{ name: 'a', kind: 'savings', holds: 3 }];`);
+  expect((await synod('check', file, '--max-depth', '1')).err).not.toContain('no command uses');
+});
+
+it('synod property finds a stuck state, and fails on a warning with --strict', async () => {
+  const file =
+    await moduleWith(`import { createMachine, fromPromise } from '${createRequire(import.meta.url).resolve('xstate')}';
+    const states = { a: { invoke: { src: fromPromise(async () => 1), onError: 'b' } }, b: { type: 'final' } };
+    export const stuck = createMachine({ initial: 'a', states });
+    export const island = createMachine({ initial: 'a', states: { a: { on: { GO: 'b' } }, b: {}, c: {} } });`);
+  const run = (name: string, ...flags: string[]) =>
+    synod('property', `${file}#${name}`, '--runs', '9', '--seed', '1', ...flags);
+  expect(await run('stuck')).toMatchObject({ code: 1, out: expect.stringContaining("'stuck:a'") });
+  expect((await run('island')).code).toBe(0);
+  expect(await run('island', '--strict')).toMatchObject({ code: 1, out: expect.stringContaining("'unreached:c'") });
 });
 
 it.each([['check'], ['property', '--runs', '2'], ['mutate']])(

@@ -96,6 +96,7 @@ export {
   replayOnSystem,
   replayProperty,
 } from './random/replay.ts';
+export { simulationBeside, withSimulated } from './random/simulated.ts';
 export { defaultAdapterRuns } from './random/system-runs.ts';
 export type { RouteTarget } from './route/arrivals.ts';
 export { type Route, RouteSearch } from './route/route-search.ts';

@@ -48,7 +48,7 @@ it.each([
 });
 
 it('names a misspelt export', async () => {
-  const { player, save } = play(moduleOf('{}', 'export const casse = { inputs: [1] };'));
+  const { player, save } = play(moduleOf('{}', 'export const casse = { firstEvents: [] };'));
   await save();
   await expect.poll(() => player.state.checkProblem).toContain('name it "cases"');
 });

@@ -9,6 +9,7 @@ const HELP = `
 Every run checks that:
   - the properties hold that the module exports as "properties"
   - no error is thrown or left unhandled
+  - no state is stuck
   - no event causes an endless loop
   - the machine can be persisted as JSON and restored in every visited state
 
@@ -43,7 +44,7 @@ export const deadlineOption = new Option(
 ).argParser(wholeNumber(0, 3_600_000));
 
 const FLAG_GROUPS = {
-  'What to check:': '--properties --real --no-round-trip --no-errors',
+  'What to check:': '--properties --strict --real --no-round-trip --no-errors',
   'Runs:': '--runs --length --cases --from --seed --path',
   'For a real page or service:': '--adapter --clients --deadline',
   'Results:': '--save --no-save --json',
@@ -83,9 +84,10 @@ export function addPropertyCommand(program: Command): void {
     .option('--length <steps>', 'maximum length of a run in steps', wholeNumber(1, 100_000), 50)
     .option('--seed <number>', 'seed; the same seed gives the same runs; default: random', wholeNumber(0, LARGEST_SEED))
     .option('--path <number>', 'start with this run of the seed; a failure report names it', wholeNumber(0, 2 ** 40))
+    .option('--strict', 'also look for warnings, and fail on each')
     .option('--real', 'also run each run in XState and compare the results')
     .option('--no-round-trip', 'do not check that the machine can be persisted and restored')
-    .option('--no-errors', 'do not report errors that the machine throws; they only end the run')
+    .option('--no-errors', 'do not report errors, stuck states or other defects; an error only ends the run')
     .option(
       '--save <file>',
       'replay file; further failing runs get a number; default: synod-property-MACHINE-SEED.json',
@@ -94,7 +96,7 @@ export function addPropertyCommand(program: Command): void {
     .option('--no-save', 'write no replay file')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)
-    .addHelpText('after', verdictHelp('a property is violated'))
+    .addHelpText('after', verdictHelp('a property is violated, or --strict fails'))
     .action(async (machine: string, options: PropertyCommandOptions) => {
       const { runProperty } = await import('../property/run.ts');
       process.exitCode = await runProperty(machine, options, new Output(options.json === true));

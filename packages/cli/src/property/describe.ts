@@ -1,7 +1,6 @@
 import { stateTitle } from '@synod/statechart/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
-import type { ExploreResult } from '@synod/testgen';
 import {
   actorTitle,
   adviceOnFindings,
@@ -17,11 +16,12 @@ import {
   type SavedRun,
   whyUnknown,
 } from '@synod/testgen/internal';
+import type { StrictResult } from './simulate.ts';
 
 const out = process.stdout;
 
 /** The result of an exploration as text. */
-export function describeExploreResult(explored: ExploreResult, wallSeconds: number): string {
+export function describeExploreResult(explored: StrictResult, wallSeconds: number): string {
   const { seed, runs, steps, worlds, failures, unseen, undecided, lostTimers, notes, complete, transitions } = explored;
   const given = explored.checked.length + explored.unchecked.length + unseen.length;
   const unknown = whyUnknown(explored);
@@ -64,6 +64,8 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
       : [unknown === undefined ? successLine(success) : `? unknown: ${forTerminal(unknown)}`]),
     ...failures.flatMap(linesOf),
     ...forTerminal(explored.defects ?? []).map(failureLine),
+    ...forTerminal(explored.warnings ?? []).map((warning) => `Warning: ${warning}`),
+    ...(explored.strictFailure ? [failureLine(explored.strictFailure)] : []),
     ...forTerminal(adviceOnFindings({ findingNames: explored.findingNames ?? [] })).map((line) =>
       paint('dim', line, out),
     ),

@@ -13,6 +13,7 @@ export interface PropertyCommandOptions {
   readonly seed?: number;
   readonly path?: number;
   readonly real?: boolean;
+  readonly strict?: boolean;
   readonly roundTrip: boolean;
   readonly errors: boolean;
   /** Path of the replay file. False: write none. */

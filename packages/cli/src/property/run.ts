@@ -3,7 +3,8 @@ import { relative, resolve } from 'node:path';
 import { describeLoading } from '@synod/files/internal/modules';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
-import { countWithNoun, formatCount, type Output, shellQuote } from '@synod/terminal/output';
+import { usageError } from '@synod/terminal/options';
+import { countWithNoun, EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import { showModuleOutput } from '@synod/terminal/stdout';
 import { type ExploreResult, explore } from '@synod/testgen';
@@ -27,6 +28,7 @@ import { blockedResult } from './blocked.ts';
 import { describeExploreResult } from './describe.ts';
 import { type LoopReporter, watchForLoops } from './loop-watch.ts';
 import type { PropertyCommandOptions } from './options.ts';
+import { type StrictResult, withSimulation } from './simulate.ts';
 
 const LARGEST_SEED = 2 ** 31;
 
@@ -56,8 +58,11 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     ...(await loadStartingPoint(options.from)),
     ...(path !== undefined && { path: String(path) }),
   };
+  const simulates = wanted.errors && options.from === undefined;
+  if (options.strict && !simulates)
+    throw usageError('--strict does not apply to a protocol, or with --adapter, --from or --no-errors.');
   const context = { machine, source, options, output, begun };
-  const explored = await interruptible((signal) => {
+  const explored = await interruptible(async (signal): Promise<StrictResult> => {
     const progress = createProgressBar(output, runs, 'runs');
     let latest: Partial<ExploreProgress> = {};
     const onProgress = (current: ExploreProgress) => {
@@ -77,9 +82,11 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     };
     const run = (loaded?: AnyAdapter) =>
       explore(source.subject, { ...wanted, ...(loaded && { adapter: loaded }) }, { signal, onProgress });
-    return (
-      adapter === undefined ? run() : withAdapter(adapter, (loaded) => watchForLoops(loaded, onLoop, run))
+    const result = await (adapter === undefined
+      ? run()
+      : withAdapter(adapter, (loaded) => watchForLoops(loaded, onLoop, run))
     ).finally(progress.stop);
+    return simulates && result.complete ? withSimulation(result, context, signal, output) : result;
   });
   await showModuleOutput();
   const isViolated = explored.failure !== undefined || explored.defects !== undefined;
@@ -100,7 +107,7 @@ interface ReportContext {
  * Returns the exit code. It is synchronous, because it also runs during an endless loop.
  */
 function report(
-  explored: ExploreResult,
+  explored: StrictResult,
   verdict: Verdict,
   { machine, source, options, output, begun }: ReportContext,
 ): number {
@@ -123,7 +130,7 @@ function report(
     failures,
     wallSeconds,
   });
-  return VERDICT_EXIT[verdict];
+  return explored.strictFailure === undefined ? VERDICT_EXIT[verdict] : EXIT.failed;
 }
 
 /** Writes a replay file for each failure, and returns the paths. */

@@ -9,18 +9,19 @@ import { hasUndescribedInput, undescribedValueOf } from '../app/guesses/invented
 import { App } from '../app/model/app.ts';
 import { activeActorsOf } from '../app/model/member.ts';
 import type { AppOptions } from '../app/model/options.ts';
-import type { AppFinding } from '../app/model/result.ts';
+import type { AppFinding, AppResult } from '../app/model/result.ts';
 import type { AppState } from '../app/model/state.ts';
 import { chartDefectsOf } from '../app/report/chart-defects.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/search/confirm.ts';
 import { violationKey } from '../app/search/search.ts';
-import { canSendNow } from '../app/steps/callbacks.ts';
+import { canSendNow, hasCases } from '../app/steps/callbacks.ts';
 import { canFail } from '../app/steps/failing-actors.ts';
 import { titleOfActor } from '../app/steps/step-payload.ts';
 import { startApp } from '../app/steps/transition.ts';
 import { searchApp } from '../check/check.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
+import { SYSTEM_EVENT_TYPES, sendingKindOf } from '../payloads/system-actors.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
@@ -62,6 +63,12 @@ const appOf = memoizeWeak(({ subject, payloads, properties }: AppSettings): App 
 export function defectsIn(settings: AppSettings): readonly AppFinding[] {
   const app = appOf(settings);
   return app ? chartDefectsOf(app) : [];
+}
+
+/** Simulates the machine without properties. Undefined if its values are not those of an app. */
+export async function simulate(settings: AppSettings, options: AppOptions): Promise<AppResult | undefined> {
+  const app = appOf(settings);
+  return app && searchApp(new App(app.machine, { ...app.options, ...options }));
 }
 
 /** Whether a step sends an event from outside that the machine raises itself, and that the cases do not name. */
@@ -148,6 +155,12 @@ function guessInRun(
 function possibleFormOf(app: App, state: AppState, step: Stimulus): Stimulus | undefined {
   const event = 'relay' in step ? step.event : 'send' in step && !step.to ? step.send : undefined;
   const world = state.worlds.get(app.main);
+  const path = 'relay' in step ? step.relay : 'done' in step ? step.done : undefined;
+  const watch = world && activeActorsOf(world).find((each) => each.path === path);
+  // Only a watch sends its event. It does so once, and then ends.
+  if (event?.type === SYSTEM_EVENT_TYPES.watch && sendsRaisedEvent(app, step)) return undefined;
+  if (watch && sendingKindOf(watch.ref.logic) === 'watch' && !hasCases(app.main, watch, 'relay'))
+    return canSendNow(state, app.main, watch, SYSTEM_EVENT_TYPES.watch) === 'relay' in step ? step : undefined;
   if (!event || !world || !callbackEventTypesOf(app.machine).includes(event.type)) return step;
   const sender = activeActorsOf(world).find(
     (actor) =>

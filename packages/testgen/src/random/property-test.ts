@@ -3,14 +3,17 @@ import { joinEscaped } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventFromLogic, SnapshotFrom } from 'xstate';
 import { adviceOnFindings } from '../app/report/findings.ts';
+import { createPayloads } from '../payloads/create.ts';
 import { createImplementation } from '../play/play.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import type { TestSubject } from '../steps/subject.ts';
-import { toTestSubject } from '../world/subject.ts';
+import { toAppSubject, toTestSubject } from '../world/subject.ts';
 import { describeDoubts, describeFailure, whyUnknown } from './describe.ts';
 import { EXPLORE_OPTIONS, explore } from './explore.ts';
 import type { ExploreOptions, ExploreResult } from './explored.ts';
 import { type GraphSuite, graphAdapter } from './graph-suite.ts';
+import { simulate } from './guesses.ts';
+import { simulationBeside, withSimulated } from './simulated.ts';
 
 interface PropertyTestOptions<TMachine extends AnyStateMachine, Fixtures>
   extends Omit<ExploreOptions, 'adapter'>,
@@ -36,7 +39,8 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
   options: PropertyTestOptions<NoInfer<TMachine>, Fixtures> = {},
 ): Promise<ExploreResult> {
   checkOptions('propertyTest', options, `${EXPLORE_OPTIONS} fixtures events start states stop`);
-  const explored = await explore(machine, withAdapter(machine, options as unknown as UntypedOptions));
+  const settings = withAdapter(machine, options as unknown as UntypedOptions);
+  const explored = await withSimulation(machine, settings, await explore(machine, settings));
   const { failures, defects = [], findingNames = [], seed } = explored;
   const advice = adviceOnFindings({ findingNames });
   if (failures.length + defects.length === 0) {
@@ -47,6 +51,19 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
   }
   const reports = failures.map((each) => joinEscaped([...describeFailure(each), `Seed ${seed}, path ${each.path}.`]));
   throw new Error([...reports, ...[...defects, ...advice].map((line) => joinEscaped([line]))].join('\n\n'));
+}
+
+/** The model of another system may stay in any state, and a starting point leaves the other runs out. */
+async function withSimulation(
+  machine: AnyStateMachine | TestSubject,
+  { adapter, from, errors, length, values, payloads }: ExploreOptions,
+  explored: ExploreResult,
+): Promise<ExploreResult> {
+  if (adapter || from || errors === false || explored.runs === 0) return explored;
+  const subject = toAppSubject(machine);
+  const given = payloads ?? createPayloads(subject.machine, { seed: explored.seed, ...values });
+  const simulated = await simulate({ subject, payloads: given, properties: [] }, simulationBeside(explored, length));
+  return simulated ? withSimulated(explored, simulated) : explored;
 }
 
 type UntypedOptions = ExploreOptions & GraphSuite & { readonly fixtures?: object };

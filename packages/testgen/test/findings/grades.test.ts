@@ -1,9 +1,9 @@
 /** @module-tag slow */
 
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
-import { sendToActor } from '@synod/protocol';
+import { fromWatch, sendToActor } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromObservable, raise, sendParent } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromObservable, fromPromise, raise, sendParent } from 'xstate';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 import { type AppOptions, checkMachine, explore, propertyTest, searchMachine } from '../../src/index.ts';
 
@@ -265,5 +265,33 @@ describe('an observable without onError', () => {
   ])('gives "%s" if %s', async (verdict, _, code) => {
     const machine = machineOf({ a: { invoke: { src: fromObservable(code) }, on: { STOP: 'b' } }, b: {} });
     expect((await searchMachine(machine)).verdict).toBe(verdict);
+  });
+});
+
+describe('a property test', () => {
+  it('finds a stuck state, unless the cases accept it', async () => {
+    const invoke = { src: fromPromise(async () => 1), onError: 'failed' };
+    const machine = machineOf({ loading: { invoke }, failed: { type: 'final' } });
+    await expect(propertyTest(machine, RUNS)).rejects.toThrow("'stuck:loading'");
+    await propertyTest(machine, { ...RUNS, values: { accept: ['stuck:loading'] } });
+  });
+
+  it('finds a skipped action that would throw', async () => {
+    const greet = ({ context }: any) => fetch(context.user.name);
+    const on = { LOGIN: { actions: assign({ user: { name: 'a' } }) }, GREET: { actions: 'greet' } };
+    const machine = machineOf({ a: { on } }, { context: { user: null } }, { actions: { greet } });
+    await expect(propertyTest(machine, RUNS)).rejects.toThrow('"greet" would throw');
+  });
+
+  it.each<[string, (state: any) => boolean, number]>([
+    ['at most once', ({ context }) => context.ends < 2, 0],
+    ['before it ends', ({ context, value }) => value === 'a' || context.ends > 0, 0],
+    ['at all', ({ context }) => context.ends < 1, 1],
+  ])('knows that a watch sends Terminated %s', async (_, holds, count) => {
+    const invoke = { src: fromWatch(), input: { actor: 'w@b' }, onDone: 'b' };
+    const on = { Terminated: { actions: assign({ ends: ({ context }) => context.ends + 1 }) } };
+    const machine = machineOf({ a: { invoke, on }, b: {} }, { context: { ends: 0 } });
+    const { failures, doubts } = await explore(machine, { ...RUNS, properties: always(holds) });
+    expect([failures.length, doubts]).toEqual([count, undefined]);
   });
 });

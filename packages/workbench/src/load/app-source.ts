@@ -9,7 +9,10 @@ export interface AppSource extends PropertySource {
 
 /** Loads a machine with the options of its check: the exports `check`, `properties` and `cases`, and its types. */
 export async function loadAppSource(reference: string, given: PropertySourceOptions): Promise<AppSource> {
-  const source = await loadPropertySource(reference, 1, given);
+  return appSourceOf(await loadPropertySource(reference, 1, given));
+}
+
+export function appSourceOf(source: PropertySource): AppSource {
   const { beside, properties, payloads } = source;
   const check: AppOptions = isPlainObject(beside.check) ? beside.check : {};
   return { ...source, options: { ...check, cases: (payloads as PayloadSource).options ?? {}, properties } };

@@ -2,12 +2,10 @@ import { basename } from 'node:path';
 import { describeLoading } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
-import { isPlainObject } from '@synod/protocol/internal/values';
-import { isMachine, misspeltName, unlessThrown } from '@synod/statechart/internal';
+import { isMachine, unlessThrown } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';
 import {
-  APP_OPTIONS,
   literal,
   type MachineImport,
   type ModuleExports,
@@ -22,6 +20,7 @@ import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadCases } from '@synod/testgen/load';
 import type { AnyStateMachine } from 'xstate';
 import { type CasesFile, loadCasesFile, notesOnCases, SETTING_EXPORTS } from './cases-file.ts';
+import { hasOnlyKeys, ignoredExportsOf } from './ignored-exports.ts';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
 /** A machine to generate tests for, with the values for its events. */
@@ -48,6 +47,7 @@ export interface MachineSource {
 export interface MachineSourceOptions {
   readonly role?: string;
   readonly cases?: string;
+  readonly properties?: string;
   readonly seed: number;
 }
 
@@ -81,7 +81,7 @@ export function requireSingleRole({ name, roles }: Specification): string {
   throw usageError(`${name} has several roles; choose one with --role: ${[first, ...others].join(', ')}.`);
 }
 
-async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Promise<MachineSource> {
+async function exportOf(text: string, { seed, cases, properties }: MachineSourceOptions): Promise<MachineSource> {
   // Match Vitest, where the tests will run: some apps shorten their delays in this mode.
   process.env.NODE_ENV ??= 'test';
   const { machine, exports, file, name, isOnly, ...loading } = await loadMachine(text);
@@ -94,9 +94,14 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   const casesFile = hasOwn && fromFile.length === 0 ? undefined : ofFile.casesFile;
   const beside = { ...exports, ...Object.fromEntries(fromFile.map((key) => [key, ofFile.exports[key]])) };
   const given = { ...ofCheck(beside), ...((own ?? ofFile.exports.cases ?? {}) as PayloadOptions) };
+  // Beside a setting that is in use, another of its kind may be its part, or be meant for a flag.
+  const flags = { properties, cases, check: undefined };
+  const lacking = SETTING_EXPORTS.filter(
+    (key) => (flags[key] ?? beside[key] ?? asRecord(beside.check)[key]) === undefined,
+  );
   const ignored = [
-    ...ignoredExportsOf(basename(file), exports),
-    ...ignoredExportsOf(ofFile.casesFile.path, ofFile.exports),
+    ...ignoredExportsOf(machine, { file: basename(file), exports, isOfCases: false }, lacking),
+    ...ignoredExportsOf(machine, { file: ofFile.casesFile.path, exports: ofFile.exports, isOfCases: true }, lacking),
     ...fromFile
       .filter((key) => key !== 'cases' && exports[key] !== undefined && exports[key] !== beside[key])
       .map((key) => `${basename(file)} and ${ofFile.casesFile.path} both export "${key}"; keep it in one file.`),
@@ -129,26 +134,6 @@ function sharesCases(machine: AnyStateMachine, exports: ModuleExports): boolean 
   const fits = (each: AnyStateMachine) =>
     unlessThrown(() => rejectUnknownPayloads(each, exports.cases as PayloadOptions) ?? true) === true;
   return fits(machine) || !Object.values(exports).filter(isMachine).some(fits);
-}
-
-/** Whether a value is an object with some of the options that `names` lists, and with no other key. */
-const hasOnlyKeys = (value: unknown, names: string): boolean =>
-  isPlainObject(value) &&
-  Object.keys(value).length > 0 &&
-  Object.keys(value).every((key) => names.split(/\s+/).includes(key));
-
-/** A module may export anything else, so a misspelt name counts only if its value has the form of that export. */
-function ignoredExportsOf(file: string, exports: ModuleExports): readonly string[] {
-  const forms = {
-    properties: (value: unknown) => Array.isArray(value) && value.some((each) => 'holds' in asRecord(each)),
-    cases: (value: unknown) => hasOnlyKeys(value, PAYLOAD_OPTIONS),
-    check: (value: unknown) => hasOnlyKeys(value, APP_OPTIONS),
-  };
-  return SETTING_EXPORTS.filter((meant) => exports[meant] === undefined).flatMap((meant) =>
-    Object.keys(exports)
-      .filter((name) => misspeltName(name, [meant]) && forms[meant](exports[name]))
-      .map((name) => `${file} exports "${name}", which no command uses; name it "${meant}".`),
-  );
 }
 
 /** Says with which inferred arguments a factory was called. */

@@ -14,9 +14,7 @@ export interface PropertySource extends Generated {
   readonly properties: readonly MachineProperty[];
 }
 
-export interface PropertySourceOptions extends Omit<Options, 'seed'> {
-  readonly properties?: string;
-}
+export type PropertySourceOptions = Omit<Options, 'seed'>;
 
 /**
  * Loads the machine named on the command line, with the given properties or else those that stand beside it.
@@ -25,9 +23,10 @@ export interface PropertySourceOptions extends Omit<Options, 'seed'> {
 export async function loadPropertySource(
   text: string,
   seed: number,
-  { properties, ...options }: PropertySourceOptions,
+  options: PropertySourceOptions,
 ): Promise<PropertySource> {
   const source = await generatedFrom(text, { ...options, seed });
+  const { properties } = options;
   const { beside, ignored = [] } = source;
   const ofCheck = asRecord(beside.check).properties;
   const isTwice = ofCheck && beside.properties && ofCheck !== beside.properties;
