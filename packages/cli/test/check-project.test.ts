@@ -91,7 +91,7 @@ it('prints the table after Ctrl-C, although a module never returns', async () =>
 });
 
 it('shows a mistake in the exports of a module', async () => {
-  const folder = appFolder({ 'a.mjs': moduleOf(SOUND, 'export const casse = { inputs: [1] };') });
+  const folder = appFolder({ 'a.mjs': moduleOf(SOUND, 'export const casse = { firstEvents: [] };') });
   expect(await synod('check', folder)).toMatchObject({ code: 2, out: expect.stringContaining('exports "casse"') });
 });
 

@@ -17,7 +17,7 @@ export interface Coverage {
   readonly sometimes: Readonly<Record<string, boolean>>;
   /**
    * Whether some run has met each premise of the properties, apart from those that `accept` names. `unused:NAME` is met
-   * if a `sometimes` or the `when` of a `leadsTo` property was true, and `field:context.FIELD` if a node had that field.
+   * if a `sometimes` or the `when` of a `leadsTo` property held, and `field:context.FIELD` if a node had that field.
    */
   readonly premises: Readonly<Record<string, boolean>>;
   /** The clients' operations. Those that neither returned nor failed are open. */

@@ -98,7 +98,11 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
       countWarnings(result),
     ]);
     output.result(
-      [describeSwarm(result, range, verdict.reason), ...describeExplanation(explanation), last].join('\n'),
+      [
+        describeSwarm(result, range, result.complete ? verdict.reason : undefined),
+        ...describeExplanation(explanation),
+        last,
+      ].join('\n'),
       {
         ...about,
         ...result,
