@@ -113,13 +113,14 @@ export function drawPlan(seed: number): Plan {
     pods,
     namesPerPeriod: isLong && pods < 1_000 ? random.pick([1, 30]) : 1,
     periodMs,
-    ...(isManual ? manualSettings(random) : variedSettings(random, periodMs)),
+    ...(isManual ? manualSettings(random, seed) : variedSettings(random, periodMs)),
   };
 }
 
-const manualSettings = (random: RandomStream): Settings => ({
+const manualSettings = (random: RandomStream, seed: number): Settings => ({
   wire: {},
-  swim: {},
+  // Few faults outlast the default suspicion, so most runs have a short one, and see deaths.
+  swim: seed % 8 === 1 ? {} : { suspicionMinMs: 4_000 },
   // The guide to elections advises the longer timeout for slow links.
   raft: random.pick([{}, {}, { electionTimeoutMs: [1_000, 2_000] }]),
 });
@@ -137,6 +138,7 @@ const variedSettings = (random: RandomStream, periodMs: number): Settings => ({
   },
   swim: {
     periodMs,
+    suspicionMinMs: 4 * periodMs,
     joinTimeoutMs: periodMs,
     pushPullMs: random.pick([5, 30]) * periodMs,
     ...(random.chance(0.5) && { retentionMs: 300 * periodMs }),
