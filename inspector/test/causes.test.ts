@@ -190,14 +190,17 @@ it.each([
     ({ context }: AnyEventObject) => context.form.email === context.form.city,
     ['EMAIL form.email "" → "nope"', 'CITY form.city "" → "Oslo"'],
   ],
+  ['a missing field', ({ context }: AnyEventObject) => context.form.place.zip, ['PLACE form.place null → {}']],
   ['a field that no step set', ({ context }: AnyEventObject) => context.form.age > 1, []],
 ])('a refusal links to the step that set what the guard read: %s', (_, test, expected) => {
   const set = { actions: assign({ form: ({ context, event }) => ({ ...context.form, ...event.fields }) }) };
-  const context = { form: { email: '', city: '', tags: [], age: 0 } };
-  const on = { EMAIL: set, TAG: set, RENAME: set, CITY: set, TRY: { guard: test } };
+  const context = { form: { email: '', city: '', tags: [], age: 0, place: null } };
+  const on = { PLACE: set, STREET: set, EMAIL: set, TAG: set, RENAME: set, CITY: set, TRY: { guard: test } };
   const { actor, records } = observeApp(createMachine({ context, on } as never));
   const writes = { EMAIL: { email: 'nope' }, TAG: { tags: ['a'] }, RENAME: { tags: ['b'] }, CITY: { city: 'Oslo' } };
   for (const [type, fields] of Object.entries(writes)) actor.send({ type, fields });
+  actor.send({ type: 'PLACE', fields: { place: {} } });
+  actor.send({ type: 'STREET', fields: { place: { street: 'High' } } });
   actor.send({ type: 'TRY' });
   const steps = stepsOf(records);
   const causes = steps.run.entries.filter(isAppEvent).flatMap((event) => refusalCausesOf(steps, event));

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Output } from '@synod/terminal/output';
 import { appFolder } from '@synod/test-support/app-folder';
-import { checkRun } from '@synod/testgen';
+import { type AppOptions, checkRun } from '@synod/testgen';
 import { expect, it } from 'vitest';
 import { checkAppSource } from '../src/check/app.ts';
 import { testOfRun } from '../src/machine/copy-test.ts';
@@ -86,7 +86,9 @@ const FINDINGS: readonly (readonly [name: string, bug: string, ...fixes: string[
 /** Runs the test's `run` on a machine, as the test does. */
 function runTest(code: string, { source }: PlayedMachine): void {
   const run = new Function(`return ${/const run = ([\s\S]*?);\s+checkRun\(/.exec(code)?.[1]}`)();
-  checkRun(source.subject.machine, run, source.options);
+  // The commands add `evidence` to the rules, which a test imports as they are.
+  const { properties = [] } = source.beside;
+  checkRun(source.subject.machine, run, { ...source.options, properties } as AppOptions);
 }
 
 it.each(FINDINGS)('the copied test and the saved run of %j fail until it is fixed', async (name, bug, ...fixes) => {

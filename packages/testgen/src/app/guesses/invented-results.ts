@@ -1,6 +1,9 @@
 // Decides whether a violation rests on a result that the check has invented for a promise.
-import { explainProperty } from '../../properties/explain.ts';
-import type { MachineViolation } from '../../properties/property.ts';
+import { unlessThrown } from '@synod/statechart/internal';
+import type { RunEnd } from '../../properties/explain.ts';
+import type { MachineProperty, MachineState, MachineViolation } from '../../properties/property.ts';
+import { valueText } from '../../values/cycles.ts';
+import { withActorPaths } from '../../values/refs.ts';
 import type { App } from '../model/app.ts';
 import type { AppFailure } from '../model/result.ts';
 import { followSteps, lastOf, type TakenRun } from '../search/confirm.ts';
@@ -19,6 +22,29 @@ function otherThan(value: unknown): unknown {
   return typeof value === 'boolean' ? !value : undefined;
 }
 
+/** Returns the values of the context's fields that a rule reads at the end of a run. */
+function fieldsReadBy(rule: MachineProperty, { after, step }: RunEnd): readonly unknown[] {
+  const values: unknown[] = [];
+  const noting: ProxyHandler<object> = {
+    get(context, key) {
+      values.push(Reflect.get(context, key));
+      return values.at(-1);
+    },
+  };
+  const view = (state: MachineState): MachineState =>
+    new Proxy(state, {
+      get(_, key) {
+        const part: unknown = Reflect.get(state, key);
+        if (key === 'context') return new Proxy({ ...(part as object) }, noting);
+        return typeof part === 'function' ? part.bind(state) : part;
+      },
+    });
+  unlessThrown(() =>
+    rule.kind === 'step' ? step && rule.holds(view(step.before), view(after), step.stimulus) : rule.holds(view(after)),
+  );
+  return values;
+}
+
 /**
  * Finds an invented result, from the step `from` on, on which the violation at the end of a run depends. With another
  * text, number or flag in it, the violation is gone, or its rule reads other values.
@@ -29,10 +55,11 @@ export function inventedResultIn(
   { property }: MachineViolation,
   from = 0,
 ): InventedSource | undefined {
+  const rule = app.properties.find(({ name }) => name === property) as MachineProperty | undefined;
   const evidenceOf = (each: TakenRun) => {
     const violation = lastOf(each).violations.find((other) => other.property === property);
-    const end = () => runEndOf(app, lastOf(each), each.at(-2)?.state);
-    return violation && `${violation.message} ${explainProperty(app.properties, violation, end).evidence}`;
+    if (!violation || !rule) return violation?.message;
+    return valueText(withActorPaths(fieldsReadBy(rule, runEndOf(app, lastOf(each), each.at(-2)?.state))));
   };
   const evidence = evidenceOf(run);
   if (evidence === undefined) return undefined;
