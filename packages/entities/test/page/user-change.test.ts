@@ -1,6 +1,6 @@
 import { createElement, useLayoutEffect } from 'react';
 import { afterAll, expect, it, vi } from 'vitest';
-import { useEntity } from '../../src/web/client/react.ts';
+import { useEntity, useEntityList } from '../../src/web/client/react.ts';
 import { type Api, serveNotes } from './notes.ts';
 import { startReact } from './react-root.ts';
 
@@ -95,4 +95,85 @@ it('sends after an unmount without a next user', async () => {
   const { send } = await render({ user: 'ann', headers });
   await render();
   expect(await send(ADD)).toMatchObject({ text: 'a' });
+});
+
+/** Runs hooks without the option `user`. Each follows Ann's note and the list. */
+async function startUnnamed() {
+  const { api, options } = await serveNotes('1');
+  // A token may have a suffix, and a cookie stands in for a missing one.
+  const browser = { cookie: '', writers: [] as unknown[], streams: 0 };
+  options.caller.mockImplementation(async ({ headers }) => headers.get('authorization')?.split('.')[0]);
+  const url = `http://localhost/${crypto.randomUUID()}`;
+  const fetch = (to: string, init: RequestInit) => {
+    const request = new Request(to, init);
+    if (browser.cookie) request.headers.set('authorization', browser.cookie);
+    if (/\/-$/.test(to)) browser.streams++;
+    else browser.writers.push(request.headers.get('authorization'));
+    return api(request);
+  };
+  const show = startReact();
+  const hooks: (Hook & { items: unknown[] | undefined; createOther: Hook['create'] })[] = [];
+  const shown: unknown[] = [];
+  function Page({ at, token }: { at: number; token: string }) {
+    const given = { fetch, ...(token && { headers: { authorization: token } }) };
+    const note = useEntity<Api>(url, '1', given);
+    const { create: createOther } = useEntity<Api>(`${url}/other`, '2', given);
+    hooks[at] = { ...note, createOther, items: useEntityList<Api>(url, 'all', given).items?.map(({ id }) => id) };
+    shown.push(note.snapshot);
+    return null;
+  }
+  const render = (...tokens: string[]) => show(...tokens.map((token, at) => createElement(Page, { at, token })));
+  const expectViews = (...users: ('ann' | 'bob')[]) =>
+    vi.waitFor(
+      () =>
+        expect(hooks.map(({ snapshot, items }) => [!!snapshot, items])).toEqual(
+          users.map((user) => (user === 'ann' ? [true, ['1']] : [false, []])),
+        ),
+      10_000,
+    );
+  return { browser, hooks, shown, render, expectViews };
+}
+
+it('drops the views of the previous user when the headers change', async () => {
+  const { render, expectViews } = await startUnnamed();
+  await render('ann', 'ann');
+  await expectViews('ann', 'ann');
+  await render('bob', 'bob');
+  await expectViews('bob', 'bob');
+});
+
+it('drops the views of all URLs once an answer names another user', async () => {
+  const { browser, hooks, render, expectViews } = await startUnnamed();
+  browser.cookie = 'ann';
+  await render('');
+  await expectViews('ann');
+  browser.cookie = 'bob';
+  await hooks[0]?.createOther();
+  await expectViews('bob');
+});
+
+it.each(['', 'ann', 'bob'])(
+  'gives hooks with different headers their own views and writes, after both had "%s"',
+  async (before) => {
+    const { browser, hooks, render, expectViews } = await startUnnamed();
+    if (before) await render(before, before);
+    await render('ann', 'bob');
+    await expectViews('ann', 'bob');
+    await hooks[0]?.send(ADD);
+    await expect(hooks[1]?.send(ADD)).rejects.toMatchObject({ status: 404 });
+    expect(browser.writers).toEqual(['ann', 'bob']);
+  },
+);
+
+it('keeps the views, and one stream for each URL, when a token is renewed', async () => {
+  const { browser, hooks, shown, render, expectViews } = await startUnnamed();
+  await render('ann.1', 'ann.1');
+  await expectViews('ann', 'ann');
+  shown.length = 0;
+  await render('ann.2', 'ann.2');
+  await vi.waitFor(() => expect(browser.streams).toBe(4), 10_000);
+  await hooks[0]?.send(ADD);
+  await vi.waitFor(() => expect(hooks[1]?.snapshot?.text).toBe('a'), 10_000);
+  expect(shown).not.toContain(undefined);
+  expect(browser.writers).toEqual(['ann.2']);
 });

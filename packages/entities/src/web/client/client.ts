@@ -30,6 +30,8 @@ export interface Client extends LiveEntities {
   /** Adds a list to the stream under an id, or removes it. */
   setList(id: string, list: FollowedList | undefined): void;
   reread(id: string): void;
+  /** Replaces the stream, so that its answer names the current user. */
+  checkUser(): void;
 }
 
 /** Creates a client for the handler of `serveEntities` at `url`. It is connected only while it has subscribers. */
@@ -51,12 +53,16 @@ function viewedOf(entry: Entry): ViewedEntity | undefined {
   return revision === undefined ? undefined : ({ revision, view, can } as ViewedEntity);
 }
 
-export function clientOf(endpoint: Endpoint): Client {
+/** `onOtherUser` is called when an answer has named another user than before, except after `checkUser`. */
+export function clientOf(endpoint: Endpoint, onOtherUser?: () => void): Client {
   const entries = new Map<string, Entry>();
   const lists = new Map<string, FollowedList>();
   const watched = () => [...lists, ...[...entries].filter(([, entry]) => entry.listeners.size)];
   let timer: ReturnType<typeof setTimeout> | undefined;
   let resets = 0;
+  /** The user to whom the views belong. */
+  let viewer: string | undefined;
+  let isChecking = false;
   const stream = createStream(endpoint, () => {
     // The previous stream may have delivered views since their subscribers left.
     releaseIdle();
@@ -144,10 +150,30 @@ export function clientOf(endpoint: Endpoint): Client {
   function reset(): void {
     resets++;
     endpoint.session = {};
+    viewer = undefined;
     stream.reopen();
     for (const [, entry] of entries) entry.reset();
     for (const list of lists.values()) list.reset();
   }
 
-  return { get, reset, endpoint, setList, reread: stream.reread };
+  // The writes stay, because each is bound to its own user.
+  endpoint.onUser = (user, isStream) => {
+    const isOther = (viewer ?? user) !== user;
+    const wasChecking = isChecking;
+    viewer = user;
+    isChecking = false;
+    if (!isOther) return;
+    resets++;
+    if (!isStream) stream.reopen();
+    for (const [, entry] of entries) entry.forget();
+    for (const list of lists.values()) list.reset();
+    if (!wasChecking) onOtherUser?.();
+  };
+
+  function checkUser(): void {
+    isChecking = true;
+    stream.reopen();
+  }
+
+  return { get, reset, endpoint, setList, reread: stream.reread, checkUser };
 }

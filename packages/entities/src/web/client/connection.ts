@@ -132,7 +132,7 @@ async function connect(first: Part): Promise<void> {
       const leftMs = SILENCE_MS - (Date.now() - openedAt - (ms as number) || 0);
       for (const part of carried()) {
         if (isShared && part.endpoint.kind !== kind) continue;
-        if (user) noteUser(part.endpoint, user);
+        if (user) noteUser(part.endpoint, user, true);
         clearTimeout(part.lease);
         if (leftMs > 0) part.lease = setTimeout(() => setConnection(part, 'reconnecting'), leftMs);
         setConnection(part, leftMs > 0 ? 'live' : 'reconnecting');

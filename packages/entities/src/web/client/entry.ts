@@ -79,6 +79,11 @@ export function createEntry(requestRead: () => void) {
 
   function reset(): void {
     cancelWrites('the user has changed');
+    forget();
+  }
+
+  /** Drops all that another user has read. */
+  function forget(): void {
     epoch++;
     release();
     latest = 0;
@@ -213,5 +218,5 @@ export function createEntry(requestRead: () => void) {
     callListeners(listeners);
   }
 
-  return { listeners, getState: () => state, accepts, show, release, reset, watch, write };
+  return { listeners, getState: () => state, accepts, show, release, reset, forget, watch, write };
 }

@@ -7,15 +7,18 @@ export interface Endpoint {
   /** Whether another user has taken over, whose credentials a request could carry. */
   isRetired?: boolean;
   /** Clients may share a connection if these values are the same. */
-  readonly user: readonly unknown[];
+  user: readonly unknown[];
   /** The handler's name in `serveKinds`, as its last stream has shown. */
   kind?: string | undefined;
   /** The user whom the handler has named last. Each write keeps the object that was current at its call. */
   session?: { user?: string | undefined };
+  /** Called with the user of each answer, before its content is used. */
+  onUser?(user: string, isStream: boolean): void;
 }
 
-export function noteUser(endpoint: Endpoint, user: string): void {
+export function noteUser(endpoint: Endpoint, user: string, isStream = false): void {
   if (endpoint.session?.user !== user) endpoint.session = { user };
+  endpoint.onUser?.(user, isStream);
 }
 
 /** Longer than the default `timeoutMs` of entities, so that the server's own answer comes first. */

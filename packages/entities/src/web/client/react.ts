@@ -1,4 +1,4 @@
-import { useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore } from 'react';
+import { useEffect, useInsertionEffect, useMemo, useReducer, useRef, useSyncExternalStore } from 'react';
 import type { ServedApi, ServedTypes } from '../wire.ts';
 import { CLIENT_OPTIONS, type Client, clientOf } from './client.ts';
 import { creatorOf } from './creator.ts';
@@ -28,13 +28,16 @@ interface HookOptions extends EntityClientOptions {
 
 interface UseEntityOptions<TTypes extends ServedTypes> extends HookOptions, LiveEntityOptions<TTypes> {}
 
-/** The client of all hooks with the same URL and user. */
+/** The client of all hooks with the same URL, user and credentials. */
 interface Shared extends Client {
-  /** The handles of the mounted hooks. */
-  readonly mounted: Set<object>;
+  /** The URL and the option `user`. */
+  readonly key: string;
+  credentials: string;
+  /** The handles of the mounted hooks, each with the credentials of its last render. */
+  readonly mounted: Map<object, string>;
 }
 
-const clients = new Map<string, Shared>();
+const clients = new Set<Shared>();
 /** The clients that have been mounted since their last reset. */
 const used = new Set<Shared>();
 /** The URL, user and id with which each `initial` was first mounted. */
@@ -45,15 +48,25 @@ const ownerOf = (initial: object, previous: object | undefined) =>
   owners.get(initial) ??
   (previous && JSON.stringify(previous) === JSON.stringify(initial) ? owners.get(previous) : undefined);
 
-function sharedClient(url: string, user: unknown): Shared {
-  const key = JSON.stringify([url, user]);
-  // The first value keeps hooks from sharing the connection of a client with other credentials.
-  const shared = clients.get(key) ?? {
-    ...clientOf({ url, options: {}, user: ['hooks', user] }),
-    mounted: new Set<object>(),
+/** The content of the headers, if nothing else tells users apart. A function's result is unknown during a render. */
+function credentialsOf({ user, headers = {} }: HookOptions): string {
+  if ((user !== undefined && user !== null) || typeof headers === 'function') return '';
+  return JSON.stringify(headers instanceof Headers ? [...headers] : headers);
+}
+
+function sharedClient(url: string, options: HookOptions): Shared {
+  const key = JSON.stringify([url, options.user]);
+  const credentials = credentialsOf(options);
+  for (const shared of clients) if (shared.key === key && shared.credentials === credentials) return shared;
+  // A cookie changes for all URLs at once.
+  const reopenOthers = () => {
+    for (const other of used) if (other !== shared) other.checkUser();
   };
+  // The first value keeps hooks from sharing the connection of a client with other credentials.
+  const endpoint = { url, options: {}, user: ['hooks', options.user, credentials] };
+  const shared: Shared = { ...clientOf(endpoint, reopenOthers), key, credentials, mounted: new Map() };
   // A server keeps nothing between requests.
-  if ('window' in browser) clients.set(key, shared);
+  if ('window' in browser) clients.add(shared);
   return shared;
 }
 
@@ -62,8 +75,9 @@ function retireReplaced(url: string): void {
   const rivals = [...used].filter(({ endpoint }) => endpoint.url === url);
   if (rivals.every(({ mounted }) => !mounted.size)) return;
   for (const shared of rivals) {
-    const { endpoint, mounted } = shared;
-    endpoint.isRetired = !mounted.size;
+    const { endpoint, mounted, key } = shared;
+    // Other headers may be a renewed token. The remaining writes keep their own.
+    endpoint.isRetired = !mounted.size && rivals.some((other) => other.mounted.size && other.key !== key);
     // The same commit may mount the client again, and an insertion effect must not cause updates.
     queueMicrotask(() => {
       if (!endpoint.isRetired || !used.has(shared)) return;
@@ -73,9 +87,9 @@ function retireReplaced(url: string): void {
   }
 }
 
-function mount(shared: Shared, handle: object): () => void {
+function mount(shared: Shared, handle: object, credentials: string): () => void {
   used.add(shared);
-  shared.mounted.add(handle);
+  shared.mounted.set(handle, credentials);
   retireReplaced(shared.endpoint.url);
   return () => {
     shared.mounted.delete(handle);
@@ -83,14 +97,36 @@ function mount(shared: Shared, handle: object): () => void {
   };
 }
 
-function useMount(shared: Shared, handle: object, options: EntityClientOptions): void {
+/**
+ * Gives a client the options of a hook. It takes new credentials once all its hooks have them, and its next stream shows
+ * whether the user has stayed.
+ */
+function applyOptions(shared: Shared, options: HookOptions, credentials: string): void {
+  if (shared.credentials !== credentials) {
+    if ([...shared.mounted.values()].some((each) => each !== credentials)) return;
+    shared.credentials = credentials;
+    shared.endpoint.user = ['hooks', options.user, credentials];
+    shared.checkUser();
+  }
+  shared.endpoint.options = options;
+}
+
+/** Returns a hook's client, and the function that makes it choose again. */
+function useClient(url: string, options: HookOptions) {
+  const [moves, move] = useReducer((count: number) => count + 1, 0);
+  return [useMemo(() => sharedClient(url, options), [url, options.user, moves]), move] as const;
+}
+
+function useMount(shared: Shared, handle: object, options: HookOptions, move: () => void): void {
+  const credentials = credentialsOf(options);
+  useInsertionEffect(() => mount(shared, handle, credentials), [shared, handle, credentials]);
   // React runs this before other effects, so a child that sends from its own effect has the options.
-  useInsertionEffect(() => {
-    shared.endpoint.options = options;
-  });
-  useInsertionEffect(() => mount(shared, handle), [shared, handle]);
+  useInsertionEffect(() => applyOptions(shared, options, credentials));
   // React can skip the cleanup of an insertion effect in a hidden tree.
-  useEffect(() => mount(shared, handle), [shared, handle]);
+  useEffect(() => mount(shared, handle, credentials), [shared, handle, credentials]);
+  useEffect(() => {
+    if (shared.credentials !== credentials) move();
+  });
 }
 
 const subscribeToNothing = () => () => {};
@@ -102,8 +138,8 @@ export function useEntity<TApi extends ServedApi = ServedApi>(
   options: UseEntityOptions<TApi['~types']> = {},
 ): LiveEntityState<TApi['~types']> & LiveEntityWrites<TApi['~types']> {
   checkOptions('useEntity', options, `initial user ${CLIENT_OPTIONS}` as const);
-  const { initial, user, ...clientOptions } = options;
-  const shared = useMemo(() => sharedClient(url, user), [url, user]);
+  const { initial, user } = options;
+  const [shared, move] = useClient(url, options);
   const owner = JSON.stringify([url, user, id]);
   const previous = useRef<object>(undefined);
   // The stream supersedes a later `initial` of the same entity.
@@ -112,7 +148,7 @@ export function useEntity<TApi extends ServedApi = ServedApi>(
     const own = initial && (ownerOf(initial, previous.current) ?? owner) === owner ? initial : undefined;
     return [shared.get(id as string, { initial: own }), firstState(initial)] as const;
   }, [shared, id]);
-  useMount(shared, entity, clientOptions);
+  useMount(shared, entity, options, move);
   useInsertionEffect(() => {
     if (!initial) return;
     owners.set(initial, ownerOf(initial, previous.current) ?? owner);
@@ -137,10 +173,9 @@ export function useCreateEntity<TApi extends ServedApi = ServedApi>(
   options: HookOptions = {},
 ): EntityCreator<TApi['~types']> {
   checkOptions('useCreateEntity', options, `user ${CLIENT_OPTIONS}` as const);
-  const { user, ...clientOptions } = options;
-  const shared = useMemo(() => sharedClient(url, user), [url, user]);
+  const [shared, move] = useClient(url, options);
   const creator = useMemo(() => creatorOf(shared), [shared]);
-  useMount(shared, creator, clientOptions);
+  useMount(shared, creator, options, move);
   const state = useSyncExternalStore(creator.subscribe, creator.getState, creator.getState);
   return { ...state, create: creator.create as EntityCreator<TApi['~types']>['create'] };
 }
@@ -159,13 +194,13 @@ export function useEntityList(
   options: HookOptions & LiveListOptions & { params?: unknown } = {},
 ): LiveListState & Pick<LiveList, 'loadMore' | 'refresh'> {
   checkOptions('useEntityList', options, `${LIST_OPTIONS} user ${CLIENT_OPTIONS}` as const);
-  const { user, pageSize, refreshMs, params, ...clientOptions } = options;
-  const shared = useMemo(() => sharedClient(url, user), [url, user]);
+  const { pageSize, refreshMs, params } = options;
+  const [shared, move] = useClient(url, options);
   const list = useMemo(
     () => createEntityList(shared, name, { pageSize, refreshMs, params }),
     [shared, name, pageSize, refreshMs, jsonOfParams(params)],
   );
-  useMount(shared, list, clientOptions);
+  useMount(shared, list, options, move);
   const state = useSyncExternalStore(list.subscribe, list.getState, list.getState);
   return { ...state, loadMore: list.loadMore, refresh: list.refresh };
 }
