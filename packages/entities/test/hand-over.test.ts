@@ -1,5 +1,6 @@
+import { firstValueFrom } from 'rxjs';
 import { expect, it, vi } from 'vitest';
-import { createMachine, fromPromise } from 'xstate';
+import { createMachine, fromPromise, setup } from 'xstate';
 import { range, TestInstances } from './instances.ts';
 
 /** Repeats `work` until it fails or misses its deadline. */
@@ -47,4 +48,73 @@ it('a promise that was left to the next owner starts before an event can cancel 
   await test.settle(sagas.get('2').send({ type: 'CANCEL' }));
   expect(work).toHaveBeenCalledTimes(3);
   await test.settle(closed);
+});
+
+it('a shutdown completes the streams of an entity, and fails a wait', async () => {
+  const test = new TestInstances();
+  const entity = (
+    await test.open(
+      'a',
+      saga(async () => {}, 1_000),
+    )
+  ).get('1');
+  await test.settle(entity.create());
+  const streams = [entity.snapshots$, entity.progress$].map((each) => each.forEach(() => {}));
+  const ends = Promise.allSettled([...streams, entity.waitFor(() => false)]);
+  await test.clock.advance(100);
+  await test.shutdown('a');
+  const stopped = { reason: { code: 'SYSTEM_STOPPED' } };
+  expect(await test.settle(ends)).toMatchObject([{ status: 'fulfilled' }, { status: 'fulfilled' }, stopped]);
+  expect(await firstValueFrom(entity.snapshots$, { defaultValue: 'ended' })).toBe('ended');
+});
+
+it.each([
+  ['ends in time', 0, 300, 1, []],
+  ['follows the last promise', 2, 300, 1, []],
+  ['takes too long', 0, 60_000, 0, ['ENTITY_ACTION_UNFINISHED']],
+])('a shutdown waits for an async action that %s', async (_, promises, ms, mails, logs) => {
+  const test = new TestInstances();
+  const mail = vi.fn();
+  const call = (onDone: string) => ({ invoke: { src: fromPromise(() => test.sleep(1_000)), onDone } });
+  const machine = createMachine({
+    id: 'order',
+    initial: 'idle',
+    states: {
+      idle: { on: { RUN: promises ? 'first' : 'mailed' } },
+      first: call('second'),
+      second: call('mailed'),
+      mailed: { entry: () => test.sleep(ms).then(mail) },
+    },
+  });
+  const entity = (await test.open('a', machine)).get('1');
+  await test.settle(Promise.all([entity.create(), entity.send({ type: 'RUN' })]));
+  const sent = test.nodes
+    .system('a')
+    .shutdown()
+    .then(() => mail.mock.calls.length);
+  await test.clock.advance(30_000);
+  expect([await sent, test.logs.map(({ code }) => code)]).toEqual([mails, logs]);
+});
+
+it.each([
+  [{ timeoutMs: 20_000, attempts: 1 }, {}, 1],
+  [{ timeoutMs: 20_000, attempts: 1 }, { handOverMs: 1_000 }, 2],
+  [{ timeoutMs: 20_000, attempts: 3 }, {}, 2],
+  [{ attempts: 1 }, {}, 2],
+])('a call of 8 s with %j and %j runs %i times across a shutdown', async (policy, limit, calls) => {
+  const test = new TestInstances();
+  const work = vi.fn(() => test.sleep(8_000));
+  const machine = setup({ actors: { work: fromPromise(work) } }).createMachine({
+    id: 'order',
+    initial: 'working',
+    states: { working: { invoke: { src: 'work', onDone: 'worked' } }, worked: {} },
+  });
+  const options = { actors: { work: policy }, ...limit };
+  await test.settle((await test.open('a', machine, options)).get('1').create());
+  const stopped = test.shutdown('a');
+  await test.clock.advance(30_000);
+  await stopped;
+  const entity = (await test.open('a', machine, options)).get('1');
+  await test.clock.advance(30_000);
+  expect([(await test.settle(entity.getSnapshot()))?.value, work.mock.calls.length]).toEqual(['worked', calls]);
 });

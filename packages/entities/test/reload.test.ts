@@ -121,7 +121,7 @@ it('keeps watchers, metrics and messages working, and emits each event once', as
   const counters = (text: string) => text.split('\n').filter((line) => /_total\{.*"note"/.test(line));
   expect(counters(await observer.metrics())).not.toEqual([]);
   expect(counters(await observer.metrics())).toEqual(counters(await newObserver.metrics()));
-  await Promise.all([first.close(), expect(watching).rejects.toMatchObject({ code: 'SYSTEM_STOPPED' })]);
+  await Promise.all([first.close(), expect(watching).resolves.toBeUndefined()]);
 });
 
 it('finishes a running promise that calls its own kind, without running it again', async () => {

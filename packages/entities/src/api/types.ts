@@ -93,7 +93,10 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly timeoutMs?: number | undefined;
   /** Milliseconds of silence after which other instances take over this one's shards. Default 5,000. */
   readonly leaseMs?: number | undefined;
-  /** How long a shutdown or an urgent move of shards waits for a running promise, in milliseconds. Default 5,000. */
+  /**
+   * How long a shutdown or an urgent move of shards waits for a running promise, and a shutdown for an async action, in
+   * milliseconds. Default 5,000; in a shutdown, an actor with `attempts: 1` gets its `timeoutMs` if that is longer.
+   */
   readonly handOverMs?: number | undefined;
   /** How long a host that stays up keeps a shard for its running promises, in milliseconds. Default: ten minutes. */
   readonly rebalanceMs?: number | undefined;

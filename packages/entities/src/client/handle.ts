@@ -26,6 +26,7 @@ import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
 import { readPersistedSnapshot } from './persisted-snapshot.ts';
 import { IS_MIGRATED, SnapshotCopy } from './snapshot-copy.ts';
+import { untilClosed } from './until-closed.ts';
 
 /** The key of the options of a write that only `serveEntities` passes. */
 export const SERVED = Symbol.for('synod.servedWrite');
@@ -110,6 +111,19 @@ export class EntityHandle {
   }
 
   get snapshots$(): Observable<SnapshotCopy> {
+    return this.#forApp(this.#snapshots());
+  }
+
+  get progress$(): Observable<EntityProgress> {
+    return this.#forApp(this.#progress());
+  }
+
+  /** With `reuse`, the app's handle needs the error, to go on with the next code. */
+  #forApp<T>(stream: Observable<T>): Observable<T> {
+    return this.#settings.internals.reuse ? stream : untilClosed(stream);
+  }
+
+  #snapshots(): Observable<SnapshotCopy> {
     const { timeoutMs } = this.#settings;
     return new Observable((subscriber) => {
       const follow = async () => {
@@ -129,7 +143,7 @@ export class EntityHandle {
     });
   }
 
-  get progress$(): Observable<EntityProgress> {
+  #progress(): Observable<EntityProgress> {
     const { clock, timeoutMs } = this.#settings;
     return new Observable((subscriber) => {
       const poll = (operation: EntityOperation) => this.#watch(operation, timeoutMs + 2 * LONG_POLL_MS, subscriber);
@@ -168,7 +182,7 @@ export class EntityHandle {
         : entityParkedError(this.#label, String(snapshot.error));
     };
     return firstValueFrom(
-      this.snapshots$.pipe(
+      this.#snapshots().pipe(
         filter(isAwaited),
         takeUntil(failure$),
         throwIfEmpty(() => entityNotFoundError(this.#label)),

@@ -18,17 +18,22 @@ export async function leaveInstance(
   calls: EntityCalls,
   holdRequests?: () => void,
 ): Promise<void> {
-  const { system, instance } = server.context;
+  const { system, instance, hasHandOverMs } = server.context;
   const kinds = closingOn(system);
   const allKinds = (stage: Stage) => () => Promise.allSettled(Array.from(kinds.values(), (each) => each[stage]));
   const finishEvents = () => server.lateEvents.finish();
+  // After a reload, the process goes on, and so do its actions.
+  const finishWork = (stage: 'first' | 'last'): Promise<unknown> =>
+    holdRequests
+      ? server.finishPromises(stage)
+      : Promise.all([server.finishPromises(stage, server.shards, !hasHandOverMs), server.actions.finish()]);
   const first = calls
     .settled()
     .then(finishEvents)
-    .then(() => server.finishPromises('first'));
+    .then(() => finishWork('first'));
   const last = first
     .then(allKinds('first'))
-    .then(() => server.finishPromises('last'))
+    .then(() => finishWork('last'))
     .then(finishEvents);
   const handedOver = last.then(allKinds('last')).then(() => {
     if (!holdRequests) return ownership.handOver();
@@ -44,4 +49,8 @@ export async function leaveInstance(
   });
   // Requests that came during the hand-over can only succeed at another instance.
   if (ownership.table$.value.members.some(({ id, isLeaving }) => id !== instance && !isLeaving)) await calls.settled();
+  if (holdRequests) return;
+  // The last steps may have begun actions.
+  await server.actions.finish();
+  server.actions.reportUnfinished();
 }

@@ -59,6 +59,7 @@ export interface EntityHost {
   readonly context: OwnerContext;
   /** The calls of promises that have outlived their machines. They are aborted when their shard leaves. */
   readonly detachedCalls: Set<{ readonly shard: number; abort(): void }>;
+  readonly actions: { add(action: Promise<unknown>, label: string): void };
   readonly progress: HostProgress;
   readonly callLog: CallLog;
   serves(shard: number): boolean;

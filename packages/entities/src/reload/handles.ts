@@ -4,6 +4,7 @@ import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
 import type { EntitiesApi, EntityApi } from '../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
+import { untilClosed } from '../client/until-closed.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import { checkEntityId } from '../values/ids.ts';
 import { type OpenInstance, ReloadableKind } from './kind.ts';
@@ -82,7 +83,7 @@ function followingEntity(kind: ReloadableKind, clock: Clock, id: string): Entity
         () => subscriber.complete(),
         (error: unknown) => subscriber.error(error),
       );
-    });
+    }).pipe(untilClosed);
   return {
     id,
     create: (...args) => call((entity) => entity.create(...args)),

@@ -51,6 +51,8 @@ export interface EntitySettings
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
   readonly finishedChildren: 'keep' | 'drop';
   readonly startUp: StartUp;
+  /** Whether the app has set `handOverMs`, which then limits all promises. */
+  readonly hasHandOverMs: boolean;
   /** What the store adds to an error about instances that cannot reach each other. Empty, or begins with a space. */
   readonly transportAdvice: string;
   readonly isHost: boolean;
@@ -137,6 +139,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     actors,
     finishedChildren,
     startUp,
+    hasHandOverMs: options.handOverMs !== undefined,
     transportAdvice: (store as { transportAdvice?: string } | undefined)?.transportAdvice ?? '',
     internals: internalsOf(system),
     clock,

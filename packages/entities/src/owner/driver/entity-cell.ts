@@ -98,6 +98,10 @@ export class EntityCell extends DrivenCell {
     return super.runEffects(step);
   }
 
+  actionPending(action: Promise<unknown>): void {
+    this.#row.host.actions.add(action, this.#row.label);
+  }
+
   override dueTimers(isLate = false): Promise<void> | undefined {
     const due = super.dueTimers(isLate);
     return due && this.#held?.timers.size ? this.#held.released.then(() => this.dueTimers(true)) : due;

@@ -16,7 +16,7 @@ import type { CallWait } from '../driver/waits.ts';
 import { HostProgress } from '../host-progress.ts';
 import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
-import { finishPromises, unloadEntities } from './hand-over.ts';
+import { finishPromises, RunningActions, unloadEntities } from './hand-over.ts';
 import { LateEvents } from './late-events.ts';
 import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
@@ -43,6 +43,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly changes: ChangeLog;
   readonly waker: EntityWaker;
   readonly lateEvents: LateEvents;
+  readonly actions: RunningActions;
   readonly progress: HostProgress;
   readonly unfit: UnfitTally;
   readonly callLog: CallLog;
@@ -66,6 +67,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
     this.lateEvents = new LateEvents(this, this.#active);
+    this.actions = new RunningActions(context);
     this.progress = new HostProgress(this);
     this.unfit = new UnfitTally(context);
     this.callLog = new CallLog(context);
@@ -160,9 +162,9 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   /** One of the two waits of a hand-over. */
-  finishPromises(stage: 'first' | 'last', shards = this.shards): Promise<void> {
+  finishPromises(stage: 'first' | 'last', shards = this.shards, followsTimeouts = false): Promise<void> {
     if (stage === 'last') for (const shard of shards) this.#leaving.add(shard);
-    return finishPromises(this.context, this.#active.inShards(shards));
+    return finishPromises(this.context, this.#active.inShards(shards), followsTimeouts);
   }
 
   /** Leaves the running promises to the next owner. */
