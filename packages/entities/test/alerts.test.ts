@@ -34,6 +34,8 @@ interface Situation {
   /** The options of the two instances that replace that host. */
   readonly later?: Partial<EntitiesOptions>;
   readonly isStoreDown?: boolean;
+  /** Adds another app, which reports only for two minutes. */
+  readonly hasDeadApp?: boolean;
 }
 
 const RETRIES = { actors: { charge: { attempts: 1_000, retryAfterMs: () => 5 * MINUTE } } };
@@ -67,6 +69,7 @@ it.skipIf(lacksPromtool).for<[string, Record<string, number>, Situation | undefi
   ['timers without a host', { EntitiesOverdue: 1 }, { event: 'HOLD', later: { host: false } }],
   ['a call that a timer repeats', { EntitiesRetrying: 1, EntityCallsFailing: 1 }, { event: 'POLL' }],
   ['a store that does not answer', { EntitiesUnknown: 2 }, { event: 'HOLD', isStoreDown: true }],
+  ['one of two apps that is down', { EntityMetricsAbsent: 1 }, { event: 'HOLD', hasDeadApp: true }],
   ['an app that is down', { EntityMetricsAbsent: 1 }, undefined],
 ])("with %s, the book's rules raise %o", async ([, alerts, situation]) => {
   const folder = await emptyDirectory();
@@ -78,6 +81,8 @@ it.skipIf(lacksPromtool).for<[string, Record<string, number>, Situation | undefi
     exp_samples: Object.entries(alerts).map(([name, value]) => ({ labels: `{alertname="${name}"}`, value })),
   };
   const test = { interval: '1m', input_series: situation ? await seriesOf(situation) : [], promql_expr_test: [firing] };
+  if (situation?.hasDeadApp)
+    test.input_series.push({ series: 'synod_entities_summary_up{name="other"}', values: '1 1 stale' });
   await writeFile(join(folder, 'rules.yml'), rules);
   await writeFile(join(folder, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], tests: [test] }));
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', 'test.yml'], { cwd: folder });
