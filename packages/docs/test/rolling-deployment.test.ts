@@ -90,7 +90,7 @@ async function bookScript(database: string, ports: readonly number[]) {
     for (const port of ports) process.kill(Number(readFileSync(join(home, `${port}.pid`), 'utf8')), 'SIGKILL');
   });
   const variable = deployBlock('export DATABASE_URL').replace(/postgres:\S+/, database);
-  return (folder: string) => outputOf(folder, `export no_proxy='*'\n${variable}\n${script}`);
+  return (folder: string) => outputOf(folder, `export no_proxy='*' DEMO_SIGN_IN=on\n${variable}\n${script}`);
 }
 
 describe.skipIf(lacksPostgres)('a deployment with a migration fails no request', { timeout: 300_000 }, () => {

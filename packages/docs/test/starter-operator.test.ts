@@ -17,6 +17,7 @@ afterAll(uninstall);
 const open = useBrowser();
 
 const OPERATOR_SECRET = '0f1e2d3c4b5a69788796a5b4c3d2e1f0';
+const PRODUCTION = { NODE_ENV: 'production', DATA_FOLDER: 'data', DEMO_SIGN_IN: 'on' };
 const ask = (url: string, secret?: string) => {
   const authorization = url.endsWith('/metrics') ? `Bearer ${secret}` : `Basic ${btoa(`ann:${secret}`)}`;
   return fetch(url, { headers: secret === undefined ? {} : { authorization } });
@@ -25,7 +26,7 @@ const statuses = (url: string, secret?: string) =>
   Promise.all(['/metrics', '/dashboard/'].map(async (path) => (await ask(url + path, secret)).status));
 
 it.for([{}, { OPERATOR_SECRET: '' }])('both are closed with %o', async (variables) => {
-  const { url } = await startShop(await shopFolder(), '', { NODE_ENV: 'production', ...variables });
+  const { url } = await startShop(await shopFolder(), '', { ...PRODUCTION, ...variables });
   for (const secret of [undefined, '', OPERATOR_SECRET]) expect(await statuses(url, secret)).toEqual([404, 404]);
 });
 
@@ -37,7 +38,7 @@ it('a short secret stops the start, and is not printed', async () => {
 });
 
 it('both open only with the secret', async () => {
-  const shop = await startShop(await shopFolder(), '', { NODE_ENV: 'production', OPERATOR_SECRET });
+  const shop = await startShop(await shopFolder(), '', { ...PRODUCTION, OPERATOR_SECRET });
   for (const wrong of [undefined, 'ann', `${OPERATOR_SECRET}0`])
     expect(await statuses(shop.url, wrong)).toEqual([401, 401]);
   expect(await statuses(shop.url, OPERATOR_SECRET)).toEqual([200, 200]);
@@ -52,7 +53,7 @@ it('both open only with the secret', async () => {
 it("Prometheus scrapes an instance with the book's configuration", async ({ skip }) => {
   skip(process.env.CI !== 'true' && !!spawnSync('prometheus', ['--version']).error, 'Prometheus is not installed');
   const folder = await shopFolder();
-  const { url } = await startShop(folder, '', { NODE_ENV: 'production', OPERATOR_SECRET });
+  const { url } = await startShop(folder, '', { ...PRODUCTION, OPERATOR_SECRET });
   const config = deployBlock('scrape_configs').replace(/\['127.*\]/, `['${new URL(url).host}']`);
   await writeFile(join(folder, 'prometheus.yml'), `global: { scrape_interval: 1s }\n${config}`);
   await writeFile(join(folder, 'operator.secret'), `${OPERATOR_SECRET}\n`);

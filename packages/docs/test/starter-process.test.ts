@@ -19,6 +19,7 @@ import { SHOP, shopFolder } from './support/shop.ts';
 afterAll(uninstall);
 
 const ANN = { authorization: 'Bearer ann' };
+const CHOSEN = 'DATA_FOLDER=data DEMO_SIGN_IN=on';
 const lacksIpv6 = !Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
 
 async function start(folder: string, variables = '') {
@@ -57,7 +58,7 @@ describe.skipIf(lacksIpv6)('the addresses of the starter', () => {
 
   it("with the image's variables, it listens on all addresses, and its health check follows PORT", async () => {
     const dockerfile = read(`${SHOP}/Dockerfile`);
-    const { url, port } = await start(await shopFolder(), `${/^ENV (.*)/m.exec(dockerfile)?.[1]} PORT=0`);
+    const { url, port } = await start(await shopFolder(), `${/^ENV (.*)/m.exec(dockerfile)?.[1]} PORT=0 ${CHOSEN}`);
     expect(url).toBe(`http://[::]:${port}`);
     const [, ...args] = JSON.parse(/^ +CMD (.*)/m.exec(dockerfile)?.[1] ?? '');
     expect(spawnSync(process.execPath, args, { env: { PORT: String(port) } }).status).toBe(0);
@@ -80,10 +81,18 @@ async function expectSharedOrders([first, ...others]: string[]): Promise<void> {
   }
 }
 
+it.for([
+  ['DEMO_SIGN_IN=on', 'set DATABASE_URL'],
+  ['DATA_FOLDER=data', 'Replace the sign-in'],
+])('in production, the starter refuses to start with only %s', async ([variable, advice = '']) => {
+  const app = shell(await shopFolder(), `NODE_ENV=production DATABASE_URL= ${variable} jiti server.ts`);
+  expect([await app.status, app.output]).toEqual([1, expect.stringContaining(advice)]);
+});
+
 describe("the starter's dashboard", () => {
   it('opens on a computer for development, but not in production', async () => {
     expect((await start(await shopFolder())).app.output).toContain('dashboard');
-    expect((await start(await shopFolder(), 'NODE_ENV=production')).app.output).not.toContain('dashboard');
+    expect((await start(await shopFolder(), `NODE_ENV=production ${CHOSEN}`)).app.output).not.toContain('dashboard');
   });
 
   it.skipIf(lacksPostgres)('stays closed on instances that have only a database', async () => {

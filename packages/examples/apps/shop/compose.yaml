@@ -11,6 +11,8 @@ x-shared: &shared
   DATABASE_URL: postgres://postgres:${POSTGRES_PASSWORD:?}@db/postgres
   # With a secret in .env, each instance serves /metrics and /dashboard/.
   OPERATOR_SECRET: ${OPERATOR_SECRET:-}
+  # The demo sign-in of users.ts starts only with DEMO_SIGN_IN=on in .env.
+  DEMO_SIGN_IN: ${DEMO_SIGN_IN:-}
 
 # Replace the demo sign-in in users.ts before you publish a port beyond 127.0.0.1.
 services:

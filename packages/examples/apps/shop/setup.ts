@@ -12,10 +12,13 @@ import { stopOnSignal } from './shutdown.ts';
 
 // The folder `data` belongs to this name, so keep it when you rename the app.
 const cluster = 'shop';
-const { DATABASE_URL, LISTEN_ADDRESS, PORT = '0', NODE_ENV } = process.env;
+const { DATABASE_URL, DATA_FOLDER, LISTEN_ADDRESS, PORT = '0', NODE_ENV } = process.env;
 const { INSTANCE_NAME, INSTANCE_ADDRESS, INSTANCE_PORT = '7000', CLUSTER_KEY = '' } = process.env;
 if (INSTANCE_ADDRESS && !(DATABASE_URL && CLUSTER_KEY))
   throw new Error('With INSTANCE_ADDRESS, set DATABASE_URL and CLUSTER_KEY too.');
+// A container loses its disk with the next deployment.
+if (NODE_ENV === 'production' && !DATABASE_URL && !DATA_FOLDER)
+  throw new Error('In production, set DATABASE_URL. For a single instance with a lasting disk, set DATA_FOLDER=data.');
 
 /** Opens the metrics and the dashboard; see `operator.ts`. It must be valid as a bearer token. */
 export const { OPERATOR_SECRET = '' } = process.env;
@@ -38,7 +41,7 @@ function connect(pool: pg.Pool) {
 
 const options = pool
   ? { node: INSTANCE_NAME || crypto.randomUUID(), transport: connect(pool) }
-  : { node: cluster, storage: createLmdbStorage({ cluster, directory: 'data' }) };
+  : { node: cluster, storage: createLmdbStorage({ cluster, directory: DATA_FOLDER || 'data' }) };
 
 /** The options that each call of `entities` needs. */
 export const instance = {
