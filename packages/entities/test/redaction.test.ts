@@ -70,3 +70,28 @@ test('an exemption shows exactly its field, in the history and in the inspector'
   const reader = Reflect.get(t.nodes.system('a').trace$, Symbol.for('synod.entityReaders')).get('claim');
   expect(await t.settle(reader.entity({ id: '1' }))).toMatchObject({ context: expected });
 });
+
+test.for(['taken', 'refused', 'failed'])('a path hides the field of an event that is %s', async (fate) => {
+  const t = new TestInstances();
+  const machine = createMachine({
+    id: 'payer',
+    context: { user: {} },
+    on: {
+      SET: {
+        guard: () => fate !== 'refused',
+        actions: [
+          assign({ user: ({ event }) => ({ iban: event.iban }) }),
+          () => {
+            if (fate === 'failed') throw new Error(error);
+          },
+        ],
+      },
+    },
+  });
+  const entity = (await t.open('a', machine, { historyMs: 1e8, redact: ['user.iban'] })).get('1');
+  await t.settle(Promise.allSettled([entity.create(), entity.send({ type: 'SET', iban: LEAK, bank: 'shown' })]));
+  await t.clock.advance(1_000);
+  const records = await historyOf(t, entity);
+  expect(JSON.stringify(records)).toContain('shown');
+  expect(JSON.stringify(records)).not.toContain('LEAK');
+});

@@ -11,6 +11,12 @@ const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 /** The fields of a record whose keys are not the app's, so that no name in `redact` applies to them. */
 const OWN_FIELDS = new Set(['outcome', 'target', 'calls']);
 
+/** Adds the last name of each path. An event that has changed nothing does not show where its fields would have gone. */
+function withLastNames(redact: readonly string[]): readonly string[] {
+  const names = redact.flatMap((path) => /^[^!].*\.(\P{N}[^.]*)$/u.exec(path)?.[1] ?? []);
+  return names.length > 0 ? [...redact, ...names] : redact;
+}
+
 /** Returns `source` itself if no field changes. */
 export function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
   let copy: T | undefined;
@@ -32,11 +38,13 @@ export class Redactor {
   readonly copies: SecretCopies;
   /** The policy for the current value. It is undefined in the second pass. */
   #policy: SecretPolicy | undefined;
+  readonly #redact: readonly string[];
   readonly #path: (string | number)[] = [];
   readonly #addCopy = (secret: string) => this.copies.add(secret);
 
   /** `earlier` has the texts of the `copies` from before the step. */
   constructor(redact: readonly string[], earlier?: readonly string[]) {
+    this.#redact = redact;
     this.#policy = SecretPolicy.of(redact);
     this.copies = new SecretCopies(earlier);
   }
@@ -48,10 +56,14 @@ export class Redactor {
   /** Call it after `actor`, whose secrets it also looks for. */
   entry(entry: HistoryEntry): HistoryEntry {
     const shown: Fields = {};
+    const policy = this.#policy;
+    if (entry.kind === 'failed' || entry.outcome?.taken === false)
+      this.#policy = SecretPolicy.of(withLastNames(this.#redact));
     for (const key in entry) {
       const value = entry[key as keyof HistoryEntry];
       if (value !== undefined) shown[key] = OWN_FIELDS.has(key) ? value : this.#value(value);
     }
+    this.#policy = policy;
     for (const key of ['event', 'input', 'further', 'key'])
       if (key in shown) shown[key] = this.#withoutCopies(shown[key], (part) => this.#value(part));
     if (entry.calls)
