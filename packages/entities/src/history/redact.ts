@@ -11,7 +11,7 @@ const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 /** The fields of a record whose keys are not the app's, so that no name in `redact` applies to them. */
 const OWN_FIELDS = new Set(['outcome', 'target', 'calls']);
 
-/** Adds the last name of each path. An event that has changed nothing does not show where its fields would have gone. */
+/** Adds the last name of each path. An event that has changed nothing does not show where its fields belong. */
 function withLastNames(redact: readonly string[]): readonly string[] {
   const names = redact.flatMap((path) => /^[^!].*\.(\P{N}[^.]*)$/u.exec(path)?.[1] ?? []);
   return names.length > 0 ? [...redact, ...names] : redact;

@@ -98,7 +98,7 @@ function mount(shared: Shared, handle: object, credentials: string): () => void 
 }
 
 /**
- * Gives a client the options of a hook. It takes new credentials once all its hooks have them, and its next stream shows
+ * Gives a client the options of a hook. It takes new credentials once all its hooks have them. Its next stream shows
  * whether the user has stayed.
  */
 function applyOptions(shared: Shared, options: HookOptions, credentials: string): void {
