@@ -142,6 +142,7 @@ export class UsageInterpreter extends Interpreter {
     const callee = calleeOf(fn, call.args.every(isNumber) ? call.args.length : undefined);
     switch (callee.kind) {
       case 'action':
+        if (usage.position.isDiscarded && usage.position.fn === usage.fn) usage.traits.add('dropsAction');
         return either(this.#builtInAction(callee.creator, call), NEW_ACTION);
       case 'logic':
         usage.at({ isDeferred: true }, () => callForeign(usage, call));

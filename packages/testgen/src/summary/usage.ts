@@ -44,8 +44,8 @@ export interface RecordedCall extends Position {
   readonly given: readonly (Reference | undefined)[];
 }
 
-/** `computes` stands for a call of a built-in function that has no model. */
-type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod';
+/** `computes` stands for a call of a built-in function that has no model, `dropsAction` for `assign(…);`. */
+type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod' | 'dropsAction';
 
 /** The result of a function that creates a built-in action, such as `assign`. */
 export const NEW_ACTION: Value = valueOfForm({ kind: 'data' });

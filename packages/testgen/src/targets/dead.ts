@@ -80,19 +80,23 @@ function finishes(at: IndexedState, reached: ReadonlySet<string>): boolean {
 export function shadowed(index: ChartIndex, indexed: IndexedTransition): string | undefined {
   const { source } = indexed;
   if (index.endsIn(source)) return `the machine ends in ${relativeStateName(source)}, and takes no more events`;
-  return winnerOver(index, indexed) ?? innerWinnerOver(indexed);
+  return winnerOver(indexed) ?? leftBefore(index, indexed) ?? innerWinnerOver(indexed);
 }
 
 /** Explains which transition always wins. One without a target may be a fallback for substates that lack a handler. */
-export const overriddenBy = (index: ChartIndex, indexed: IndexedTransition): string | undefined =>
-  winnerOver(index, indexed) ?? (indexed.transition.targets.length > 0 ? innerWinnerOver(indexed) : undefined);
+export const overriddenBy = (indexed: IndexedTransition): string | undefined =>
+  winnerOver(indexed) ?? (indexed.transition.targets.length > 0 ? innerWinnerOver(indexed) : undefined);
 
-function winnerOver(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
+function winnerOver({ transition, source }: IndexedTransition): string | undefined {
   const unguarded = source.state.transitions.find(
     (each) => each === transition || (isRival(each, transition) && each.guard === undefined),
   );
   if (unguarded !== transition)
     return `an earlier candidate without a guard ${transition.kind === 'always' ? 'is always taken' : `always takes ${triggerTitle(transition)}`} in ${relativeStateName(source)}`;
+  return undefined;
+}
+
+function leftBefore(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
   const leaver = transition.kind === 'always' ? undefined : transientAncestor(index, source);
   return leaver && `${relativeStateName(leaver)} is left at once, by an always without a guard`;
 }

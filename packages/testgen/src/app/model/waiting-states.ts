@@ -68,8 +68,10 @@ function waitForGuardsOf(node: AnyStateNode): Wait | undefined {
   const owner = node.type === 'final' ? node.parent : node.type === 'atomic' && node;
   if (!owner || !transitionsOf(owner).some((each) => mayExit(each, owner))) return undefined;
   const exits = exitsOf({ node, owner, mustLeave: false });
-  // A state that only chooses where to go cannot be meant as an end.
-  const isChoice = [...exits, ...transitionsOf(owner)].every(({ eventType }) => !eventType);
+  // A state that only chooses where to go cannot be meant as an end. A timer with one exit may be a limited retry.
+  const isChoice = [...exits, ...transitionsOf(owner)].every(
+    ({ eventType }) => !eventType || (exits.length > 1 && eventType.startsWith('xstate.after.')),
+  );
   const mustLeave = isChoice && owner.invoke.length === 0 && !isInRegion(node);
   return exits.every(({ guard }) => guard) ? { node, owner, mustLeave } : undefined;
 }

@@ -12,8 +12,8 @@ import { distance } from 'fastest-levenshtein';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { stateNodesOf } from '../../code/machine-parts.ts';
 import { actionTitle } from '../../summary/actions.ts';
-import { mayReturnAction } from '../../summary/summary.ts';
-import { chartIndexOf, type IndexedTransition } from '../../targets/chart-index.ts';
+import { mayReturnAction, summaryOf } from '../../summary/summary.ts';
+import type { IndexedTransition } from '../../targets/chart-index.ts';
 import { overriddenBy } from '../../targets/dead.ts';
 import { asRecord } from '../../values/as-record.ts';
 import { distinctByValue } from '../../values/identity.ts';
@@ -58,12 +58,17 @@ function overriddenTransitionsIn(app: App, machine: AnyStateMachine): readonly A
     const isRepeated = own?.guard !== undefined && rivals.find(({ guard }) => guard === own.guard) !== own;
     return isRepeated && app.coverage.steps > 0 ? 'an earlier candidate has the same guard' : undefined;
   };
-  return app.coverage.chart.untakenIn(machine).flatMap((each) => {
+  const overridden = app.coverage.chart.untakenIn(machine).flatMap((each) => {
     const { ref, targets, actions } = each.transition;
-    const reason = overriddenBy(chartIndexOf(machine), each) ?? repeatsGuard(each);
+    const reason = overriddenBy(each) ?? repeatsGuard(each);
     if (reason === undefined || targets.length + actions.length === 0) return [];
-    const message = `No run can take "${untakenTitle(machine, each, app.machines)}": ${reason}.`;
-    return defectAt(app, 'overridden', ref, message, { machine, ref });
+    const cause = `${machine.id} ${ref.replace(/\[\d+\]$/, '')} ${reason}`;
+    return { ref, reason, cause, title: `"${untakenTitle(machine, each, app.machines)}"` };
+  });
+  return overridden.map(({ ref, reason, cause }) => {
+    const titles = overridden.filter((each) => each.cause === cause).map(({ title }) => title);
+    const message = `No run can take ${titles.join(' or ')}: ${reason}.`;
+    return { ...defectAt(app, 'overridden', ref, message, { machine, ref }), cause };
   });
 }
 
@@ -100,11 +105,15 @@ function unrecordedHistoriesIn(app: App, machine: AnyStateMachine): readonly App
 function returnedActionsIn(app: App, machine: AnyStateMachine): readonly AppFinding[] {
   const actions = new Set(functionsOf(machine).flatMap(({ role, fn }) => (role === 'action' ? fn : [])));
   const definitions = [...definitionsOf(machine)];
-  return [...actions].filter(mayReturnAction).map((fn) => {
+  return [...actions].flatMap((fn) => {
+    const returns = mayReturnAction(fn);
+    if (!returns && !summaryOf(fn).traits.has('dropsAction')) return [];
     const named = Object.entries(machine.implementations.actions).find(([, each]) => each === fn)?.[0];
     const ref = definitions.find(([, each]) => each.actions.includes(fn as never))?.[0];
     const state = stateNodesOf(machine.root).find(({ entry, exit }) => [...entry, ...exit].includes(fn as never));
-    const message = describeReturnedAction(actionTitle(fn.name), machine.id);
+    const message = returns
+      ? describeReturnedAction(actionTitle(fn.name), machine.id)
+      : `The action "${actionTitle(fn.name)}" of the machine "${machine.id}" creates an action, which never runs; use the inner action itself, or enqueueActions.`;
     return defectAt(app, 'returned', named ?? ref ?? state?.id ?? fn.name, message, fn);
   });
 }
@@ -114,6 +123,12 @@ function isMisspelling(one: string, other: string): boolean {
   const a = one.toLowerCase();
   const b = other.toLowerCase();
   return distance(a, b) <= ([...a].sort().join() === [...b].sort().join() ? 2 : 1);
+}
+
+/** Whether two similar names differ only by case or inside a word, unlike `getUser` and `setUser`, or a plural. */
+function differsInsideWord(one: string, other: string): boolean {
+  const outline = (name: string) => name.replace(/(?<=[a-zA-Z])[a-z]+(?=[a-z])/g, '');
+  return one.toLowerCase() === other.toLowerCase() || (isMisspelling(one, other) && outline(one) === outline(other));
 }
 
 /** Lists the names that a machine uses. Those of spawned actors come from the runs. */
@@ -139,7 +154,10 @@ export function usedNamesOf(
   return new Set(names.filter((name): name is string => typeof name === 'string' && !name.startsWith('xstate.')));
 }
 
-/** A name without an implementation is misspelt if an implementation with nearly that name is never used. */
+/**
+ * A name without an implementation is misspelt if an implementation with nearly that name is never used. Beside a used
+ * one, it must differ only inside a word, and no other name may show that the app provides some itself.
+ */
 function misspeltNamesIn(app: App, machine: AnyStateMachine): readonly AppFinding[] {
   return (['action', 'actor', 'guard'] as const).flatMap((kind) => {
     const given = machine.implementations[`${kind}s`];
@@ -149,10 +167,13 @@ function misspeltNamesIn(app: App, machine: AnyStateMachine): readonly AppFindin
     // Code can name an implementation too, as in `spawn('load')` or `check('isOk')`.
     const quoted = functionsOf(machine).flatMap(({ fn }) => String(fn).split(/['"`]/));
     const unused = Object.keys(given).filter((name) => !used.has(name) && !quoted.includes(name));
-    return missing.flatMap((name) => {
-      const meant = unused.find((each) => isMisspelling(name, each));
-      const message = `The ${kind} "${name}" has no implementation, and "${meant}" is never used; correct the name, or provide the ${kind}.`;
-      return meant ? defectAt(app, 'missing', name, message) : [];
+    const unusedLike = (name: string) => unused.find((each) => isMisspelling(name, each));
+    const meantBy = (name: string) =>
+      unusedLike(name) ?? Object.keys(given).find((each) => differsInsideWord(name, each));
+    return missing.filter(missing.every(meantBy) ? meantBy : unusedLike).map((name) => {
+      const other = unusedLike(name) ? `and "${meantBy(name)}" is never used` : `but "${meantBy(name)}" has one`;
+      const message = `The ${kind} "${name}" has no implementation, ${other}; correct the name, or provide the ${kind}.`;
+      return defectAt(app, 'missing', name, message);
     });
   });
 }

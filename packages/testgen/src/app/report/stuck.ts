@@ -26,6 +26,7 @@ import { AIDED, type Goal } from '../search/goals.ts';
 import { noWays, searchWayOut } from '../search/lookahead.ts';
 import { repeatsUnderXState } from '../search/real-run.ts';
 import { runEndOf } from '../steps/properties.ts';
+import { missingDoneOf } from './missing-done.ts';
 import { doubtAboutExits, doubtAboutRun, inventedCauseOf, valuesReadByExits } from './stuck-doubts.ts';
 
 /** How many states are searched for a way out of one state. */
@@ -92,7 +93,9 @@ export function findStuckStates(
       failures.push({ name: nameOfViolation(violation), ...violation, ...explanation, ...shared });
     }
   }
-  return { failures, findings };
+  const known = all.map(({ wait }) => nameOfGuess(violationOf(wait)));
+  const others = distinctByValue(missingDoneOf(app)).filter(({ name }) => !known.includes(name));
+  return { failures, findings: [...findings, ...others] };
 }
 
 function violationOf({ node, invoke }: Wait): MachineViolation {
