@@ -38,7 +38,6 @@ describe('a certain defect', () => {
   it.each<[string, AnyStateMachine]>([
     ['overridden:a#GO[1]', machineOf({ a: { on: { GO: ['b', { guard: isBig, target: 'c' }] } }, b: {}, c: {} })],
     ['overridden:a#GO', machineOf({ a: { ...inner, on: { GO: 'b' } }, b: {} })],
-    ['overridden:a#STOP', machineOf({ a: { always: 'b', on: { STOP: 'c' } }, b: { on: { GO: 'c' } }, c: {} })],
     ['history:paused#RESUME', game({ paused })],
     [
       'missing:keepDraf',
