@@ -49,7 +49,7 @@ export const specification = defineSpecification({
         requests: [...sends(2), { to: SENDER, event: { type: 'session.end' } }],
         properties,
         faults: { duplicates: 1, crashes: 1 },
-        timerMayFire: (_timer, _nodes, { inFlight }) => inFlight.length === 0,
+        timerMayFire: (_name, _members, { inFlight }) => inFlight.length === 0,
       }),
       expected: [{ nodes: 2, distinct: 37_831, depth: 19 }],
     },

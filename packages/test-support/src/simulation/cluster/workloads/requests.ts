@@ -53,7 +53,17 @@ export function requests(deployment: Deployment): Workload {
       const [bytes, replyBytes] = random.shuffle([1_500_000, random.pick([0, 500_000])]) as [number, number];
       const timeoutMs = 5_000 + TRANSFER_FACTOR * deployment.transferMs(bytes + replyBytes, [from, to]);
       const reply = ask(deployment.running.get(from) as Incarnation, to, ms + timeoutMs, [bytes, replyBytes]);
-      world.check('a large message arrives', await reply.then(() => undefined, String));
+      // The delayed probes can also outlast a short suspicion, and a declared death ends the session.
+      let isDeclaredDead = false;
+      const watching = [from, to].map((node) =>
+        (deployment.running.get(node) as Incarnation).system.cluster?.events$.subscribe(({ type, member }) => {
+          isDeclaredDead ||= type === 'died' && [from, to].includes(member.node);
+        }),
+      );
+      const failure = await reply.then(() => undefined, String);
+      for (const each of watching) each?.unsubscribe();
+      if (isDeclaredDead && plan.swim.suspicionMinMs !== undefined) world.count('death behind a large message');
+      else world.check('a large message arrives', failure);
     },
   };
 }
