@@ -52,6 +52,24 @@ it('two kinds send typed messages to each other', async () => {
   expect((await test.settle(seats.get('A').getSnapshot()))?.context).toEqual({ row: 12 });
 });
 
+it('the id, the event and the input get the params of the action', async () => {
+  const order = setup({
+    actions: {
+      reserve: sendToEntity(
+        toSeat,
+        (_, params: { seat: string; row: number; fare: 'low' }) => params.seat,
+        (_, { fare }) => ({ type: 'RATE', fare, days: [] }),
+        { input: (_, { row }) => ({ row }), optional: true },
+      ),
+    },
+  }).createMachine({ id: 'order', entry: { type: 'reserve', params: { seat: 'B', row: 3, fare: 'low' } } });
+  const test = new TestInstances();
+  const seats = await test.open('a', seat);
+  await test.settle((await test.open('a', order)).get('17').create());
+  await test.clock.advance(1_000);
+  expect((await test.settle(seats.get('B').getSnapshot()))?.context).toEqual({ row: 3 });
+});
+
 // The compiler checks the rest of this file.
 orderSetup.createMachine({
   context,

@@ -1,7 +1,14 @@
-import { type Message, sendToActor } from '@synod/protocol';
+import { type Address, type Message, sendToActor } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import { checkOptions } from '@synod/statechart/internal';
-import type { AnyActorLogic, EventFromLogic, EventObject, InputFrom, MachineContext } from 'xstate';
+import type {
+  AnyActorLogic,
+  EventFromLogic,
+  EventObject,
+  InputFrom,
+  MachineContext,
+  ParameterizedObject,
+} from 'xstate';
 
 /** The message that `sendToEntity` sends to `ENTITY_OUTBOX`. */
 export interface EntityMessage {
@@ -29,7 +36,9 @@ export interface EntityNotTaken<TEvent extends EventObject = EventObject>
   readonly code: 'EVENT_NOT_TAKEN';
 }
 
-type Expression<T, TContext, TEvent> = T | ((args: { readonly context: TContext; readonly event: TEvent }) => T);
+type Expression<T, TContext, TEvent, TParams> =
+  | T
+  | ((args: { readonly context: TContext; readonly event: TEvent }, params: TParams) => T);
 
 type AnyInput = NonNullable<unknown> | null | undefined;
 
@@ -40,7 +49,7 @@ type InputOf<TReceiver> = unknown extends InputFrom<TReceiver> ? AnyInput : Inpu
  * An action that sends an event from one entity to another: `sendToEntity('stock', ({ context }) => context.sku, {
  * type: 'RESERVE' })`. The message is stored with the step. It takes effect once, after the sender's earlier messages
  * to the same entity.
- * With `input`, a missing receiver is created.
+ * Each function also gets the action's `params`. With `input`, a missing receiver is created.
  * With `{ name, machine }` in place of the name, TypeScript checks the event and the input against that machine.
  * It cannot infer types in a cycle of machines, so declare one receiver there as
  * `machine: {} as ActorLogic<Snapshot<unknown>, OrderEvent, OrderInput>`.
@@ -51,34 +60,38 @@ export function sendToEntity<
   TEvent extends EventObject,
   M extends Message,
   TReceiver extends AnyActorLogic = never,
+  TParams extends ParameterizedObject['params'] | undefined = undefined,
 >(
   to: string | { readonly name: string; readonly machine: TReceiver },
-  id: Expression<string, TContext, TExpressionEvent>,
+  id: Expression<string, TContext, TExpressionEvent, TParams>,
   event: [TReceiver] extends [never]
-    ? Expression<M, TContext, TExpressionEvent>
-    : Expression<EventFromLogic<TReceiver>, TContext, TExpressionEvent>,
+    ? Expression<M, TContext, TExpressionEvent, TParams>
+    : Expression<EventFromLogic<TReceiver>, TContext, TExpressionEvent, TParams>,
   options: {
     readonly input?: [TReceiver] extends [never]
-      ? Expression<AnyInput, TContext, TExpressionEvent>
-      : Expression<InputOf<TReceiver>, TContext, TExpressionEvent>;
+      ? Expression<AnyInput, TContext, TExpressionEvent, TParams>
+      : Expression<InputOf<TReceiver>, TContext, TExpressionEvent, TParams>;
     /** True: the receiver may ignore the message, and a rejected one is not kept. Default false. */
     readonly optional?: boolean | undefined;
   } = {},
-): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>> {
+): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage, Address, TParams>> {
   checkOptions('sendToEntity', options, 'input optional');
-  const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>(ENTITY_OUTBOX, (args) => {
-    const resolve = (value: unknown) => (typeof value === 'function' ? value(args) : value);
-    const input = 'input' in options && { input: resolve(options.input) };
-    const name = typeof to === 'object' ? to.name : to;
-    return {
-      type: 'entity.message',
-      name,
-      id: resolve(id),
-      event: resolve(event),
-      ...input,
-      ...(options.optional === true && { isOptional: true }),
-    };
-  });
+  const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage, Address, TParams>(
+    ENTITY_OUTBOX,
+    (args, params) => {
+      const resolve = (value: unknown) => (typeof value === 'function' ? value(args, params) : value);
+      const input = 'input' in options && { input: resolve(options.input) };
+      const name = typeof to === 'object' ? to.name : to;
+      return {
+        type: 'entity.message',
+        name,
+        id: resolve(id),
+        event: resolve(event),
+        ...input,
+        ...(options.optional === true && { isOptional: true }),
+      };
+    },
+  );
   // The checker reads which events entities send.
   return Object.assign(action, { messages: [event] });
 }
