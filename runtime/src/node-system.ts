@@ -119,7 +119,9 @@ export class NodeSystem implements System {
       cells,
       send: this.post.sendLossy.bind(this.post),
     });
-    this.#watches = new ActorWatches({ node, clock, send, cells, transport, cluster: () => this.#cluster });
+    const interruptions = this.post.sessions?.interruptions;
+    const cluster = () => this.#cluster;
+    this.#watches = new ActorWatches({ node, clock, send, cells, transport, interruptions, cluster });
     const lifecycle = {
       isStopping: () => this.#stopping !== undefined,
       started: (actor: string) => this.#started(actor),
@@ -236,7 +238,9 @@ export class NodeSystem implements System {
   watch(actor: Address, options: WatchOptions = {}): Observable<Terminated> {
     checkOptions('watch', options, 'notify');
     const { notify } = options;
-    const watched$ = isSingletonAddress(actor) ? this.#singletons.watch(actor) : this.#watches.watch(actor);
+    const watched$ = isSingletonAddress(actor)
+      ? this.#singletons.watch(actor, (instance) => this.#watches.interruptionOf(instance))
+      : this.#watches.watch(actor);
     if (notify) watched$.subscribe((terminated) => this.post.send(this.#embedder, notify, terminated));
     return watched$;
   }

@@ -1,5 +1,16 @@
 import { type Address, actorOf, type Message, nodeOf, SynodError, type Terminated } from '@synod/protocol';
-import { defer, distinctUntilChanged, map, type Observable, skip, skipWhile, take } from 'rxjs';
+import {
+  defer,
+  distinctUntilChanged,
+  EMPTY,
+  endWith,
+  map,
+  type Observable,
+  of,
+  skipWhile,
+  switchMap,
+  take,
+} from 'rxjs';
 import type { TrackedAskOptions } from './asks.ts';
 
 /** A node's way to the singletons of one coordination. */
@@ -39,14 +50,21 @@ export class SingletonPost {
     return this.#accessTo(to).ask(actorOf(to), message, options);
   }
 
-  /** Emits when the instance that runs now has ended. If none runs, it is the next one. */
-  watch(actor: Address): Observable<Terminated> {
+  /**
+   * Emits when the instance that runs now has ended, or messages to or from its node may be lost.
+   * If none runs, it is the next one.
+   */
+  watch(actor: Address, interruptionOf: (instance: Address) => Observable<string>): Observable<Terminated> {
     return defer(() => this.#accessTo(actor).address$(actorOf(actor))).pipe(
       skipWhile((present) => present === null),
       distinctUntilChanged(),
-      skip(1),
+      endWith(undefined),
+      switchMap((present, index) => {
+        if (present === undefined) return EMPTY;
+        return index === 0 && present !== null ? interruptionOf(present) : of('stopped');
+      }),
       take(1),
-      map(() => ({ type: 'Terminated', actor, reason: 'stopped' })),
+      map((reason) => ({ type: 'Terminated', actor, reason })),
     );
   }
 

@@ -145,8 +145,8 @@ export interface System {
   /** Another node, or this one, by its name: `system.at('b').actor('order').snapshots$`. */
   at(node: string): RemoteNode;
   /**
-   * Emits once when `actor`, on any node, has ended, is parked or does not exist. With membership, it also emits when
-   * the actor's node died, left or restarted, or has been neither a member nor connected for a minute.
+   * Emits once when `actor`, on any node, has ended, is parked or does not exist. It also emits when messages to or
+   * from the actor's node may have been lost, and with membership when that node died or left. The actor may still run.
    */
   watch(actor: Address, options?: WatchOptions): Observable<Terminated>;
   /**

@@ -1,9 +1,10 @@
 import { type Address, actorOf, address, type Message, nodeOf, type Terminated } from '@synod/protocol';
 import { isActorName, isAddress } from '@synod/protocol/internal/define';
-import { Observable, type Subscriber } from 'rxjs';
+import { NEVER, Observable, type Subscriber } from 'rxjs';
 import * as v from 'valibot';
 import type { Clock, Timer } from './clock.ts';
 import { oneOf } from './one-of.ts';
+import type { Interruptions } from './session/interruptions.ts';
 import type { Transport } from './transport/transport.ts';
 
 export type { Terminated };
@@ -25,8 +26,8 @@ type ControlMessage = v.InferOutput<typeof control>;
 export const SYSTEM_ACTOR = 'system';
 
 /**
- * Interval at which a watch of a remote actor is renewed, so that it survives lost messages and restarts of the remote
- * node.
+ * Interval at which a watch of a remote actor is renewed, so that it survives lost messages. The answer also reveals a
+ * restart of the remote node, or a loss of its messages.
  */
 export const WATCH_RENEWAL_MS = 5_000;
 
@@ -58,6 +59,8 @@ export interface WatchHost {
   readonly clock: Clock;
   readonly cells: ReadonlyMap<string, { readonly isParked: boolean }>;
   readonly transport: Pick<Transport, 'releaseOf'> | undefined;
+  /** Undefined without a transport. */
+  readonly interruptions: Interruptions | undefined;
   /** Undefined without membership. */
   cluster(): WatchedCluster | undefined;
   send(from: Address, to: Address, message: Message): void;
@@ -77,7 +80,7 @@ export class ActorWatches {
     this.#self = address(SYSTEM_ACTOR, host.node);
   }
 
-  /** Emits once when `actor` has ended, is parked or does not exist, then completes. */
+  /** Emits once when `actor` has ended, is parked or does not exist, or messages may be lost. Then it completes. */
   watch(actor: Address): Observable<Terminated> {
     return new Observable((subscriber) => {
       const ended = this.#isLocal(actor) ? this.#endOf(actorOf(actor)) : this.#host.cluster()?.endOf(nodeOf(actor));
@@ -89,9 +92,29 @@ export class ActorWatches {
       const subscribers = this.#subscribers.get(actor) ?? new Set();
       this.#subscribers.set(actor, subscribers.add(subscriber));
       if (!this.#isLocal(actor) && subscribers.size === 1) this.#renew(actor);
+      const interruption = this.#nextInterruption(actor).subscribe((reason) => {
+        subscriber.next({ type: 'Terminated', actor, reason });
+        subscriber.complete();
+      });
       return () => {
+        interruption.unsubscribe();
         if (subscribers.delete(subscriber) && subscribers.size === 0) this.#unwatch(actor);
       };
+    });
+  }
+
+  /** Emits once when messages to or from the node of `actor` may be lost. It ignores the actor's end. */
+  interruptionOf(actor: Address): Observable<string> {
+    if (this.#isLocal(actor)) return NEVER;
+    return new Observable((subscriber) => {
+      let timer: Timer;
+      const renew = () => {
+        timer = this.#host.clock.setTimer(renew, WATCH_RENEWAL_MS);
+        this.#control(actor, 'Watch');
+      };
+      renew();
+      subscriber.add(() => timer.cancel());
+      return this.#nextInterruption(actor).subscribe(subscriber);
     });
   }
 
@@ -164,6 +187,10 @@ export class ActorWatches {
       if (now - renewedAt < WATCH_EXPIRY_MS) break;
       watchers.delete(other);
     }
+  }
+
+  #nextInterruption(actor: Address): Observable<string> {
+    return this.#host.interruptions?.next(nodeOf(actor)) ?? NEVER;
   }
 
   #isLocal(actor: Address): boolean {

@@ -3,6 +3,7 @@ import type { DropReason } from '@synod/protocol/internal/trace';
 import * as v from 'valibot';
 import type { Clock } from '../clock.ts';
 import { randomSeed } from '../random.ts';
+import type { Interruption } from './interruptions.ts';
 
 /** How many messages may be on their way to one node. The send queue of a transport holds more by default. */
 export const WINDOW = 4_096;
@@ -15,8 +16,10 @@ export const senderFacts = v.object({
   run: v.number(),
   /** How long ago the receiver has lost the session that it resets, at least: by its start, or by ending it. */
   ageMs: v.optional(v.number()),
-  /** How many messages of the app the last session has left unconfirmed. */
-  lost: v.optional(v.pipe(v.number(), v.safeInteger())),
+  /** Names the last end of a session that has left messages of the app unconfirmed. */
+  loss: v.optional(v.number()),
+  /** The `run` for which those messages were meant, if the sender has met one. */
+  lossFor: v.optional(v.number()),
 });
 
 export type SenderFacts = v.InferOutput<typeof senderFacts>;
@@ -28,10 +31,14 @@ export interface Link {
   readonly peer: Address;
   readonly clock: Clock;
   /** Builds an envelope of the session itself. */
-  wrap(message: Message, facts?: Pick<SenderFacts, 'ageMs' | 'lost'>): Envelope;
+  wrap(message: Message, facts?: Pick<SenderFacts, 'ageMs' | 'loss' | 'lossFor'>): Envelope;
   transmit(envelope: Envelope): void;
   /** Reports a message that is given up. `detail` begins with an error code. */
   lose(reason: DropReason, envelope: Envelope, detail: string): void;
+  /** Reports that a session has ended with a possible loss. */
+  interrupted(reason: Interruption): void;
+  /** The `run` of the other node that was heard last. */
+  lastRun(): number | undefined;
 }
 
 /** Where the tickets or attempts of a link begin. All values have the same size on the wire, so runs repeat. */

@@ -57,8 +57,8 @@ export class OutgoingSession {
   #cause = '';
   /** The last message of the receiver. */
   #heard: (ToSender & SenderFacts) | undefined;
-  /** How many messages were lost with the last session, until the receiver has been told. */
-  #lost = 0;
+  /** The last loss, until the receiver has been told. */
+  #loss: Pick<SenderFacts, 'loss' | 'lossFor'> | undefined;
   /** The number of a message that none outside the session may overtake, and those that wait for it. */
   #barrier: { number: number; readonly behind: Envelope[] } | undefined;
 
@@ -178,10 +178,10 @@ export class OutgoingSession {
     const { acked, stalledMs } = this.#chart.context;
     if (!this.receiver && this.isOpen) {
       this.receiver = this.#heard;
-      this.#lost = 0;
+      this.#loss = undefined;
     }
     if (this.receiver) this.#buffer.confirm(acked);
-    // The end comes first, because the Close tells the receiver how many messages it has cost.
+    // The end comes first, because the Close tells the receiver of its loss.
     for (const output of outputs) if (output.kind === 'emit') this.#ended((output.event as SessionEnded).by);
     for (const output of outputs) if (output.kind === 'send') this.#transmit(output.message as ToReceiver);
     // Heartbeats wait behind the barrier, so it falls if the session makes no progress.
@@ -192,7 +192,7 @@ export class OutgoingSession {
 
   #transmit(message: ToReceiver): void {
     const link = this.#link;
-    if (message.type !== 'session.Data') return link.transmit(link.wrap(message, { lost: this.#lost }));
+    if (message.type !== 'session.Data') return link.transmit(link.wrap(message, this.#loss));
     const { ticket, round, first, last } = message;
     const buffer = this.#buffer;
     for (let number = first; number <= last; number++) {
@@ -237,9 +237,18 @@ export class OutgoingSession {
       if (isForNext) this.#buffer.push(message);
       else if (isAwaited(message)) lost.push(message);
     }
-    if (receiver) this.#lost = lost.filter(isForActor).length;
+    if (lost.some(isForActor)) this.#noteLoss(receiver?.run ?? this.#link.lastRun(), by);
+    // A node that is silent cannot tell of its own losses.
+    else if (receiver && by === 'timeout') this.#link.interrupted('node-unreachable');
     for (const message of lost) this.#giveUp(message, 'unreachable', detail);
     this.#liftBarrier();
+  }
+
+  #noteLoss(lossFor: number | undefined, by: SessionEnded['by']): void {
+    this.#link.interrupted('session-ended');
+    if (lossFor !== undefined) this.#loss = { loss: randomOrigin(), lossFor };
+    // Otherwise there was no such node, and one that starts later has missed nothing.
+    else if (by === 'timeout') this.#loss = { loss: randomOrigin() };
   }
 
   #giveUp(message: BufferedMessage, reason: DropReason, detail: string): void {

@@ -11,7 +11,8 @@ import { SYSTEM_ACTOR } from '../watches.ts';
 import { drain } from './drain.ts';
 import { isSessionControl } from './envelopes.ts';
 import { type Deliver, IncomingSession } from './incoming.ts';
-import { type Link, senderFacts } from './link.ts';
+import { Interruptions } from './interruptions.ts';
+import { type Link, type SenderFacts, senderFacts } from './link.ts';
 import { endedBecause, OutgoingSession } from './outgoing.ts';
 
 /** The sessions with a node may be forgotten after this long without a message. That loses nothing. */
@@ -36,11 +37,16 @@ interface PeerSessions {
   /** Whether the peer has been used since the last search for unused ones. */
   isUsed: boolean;
   /** The loss that the peer has last reported, which it repeats until it has a new session. */
-  toldLoss: number;
+  toldLoss?: number;
+  /** The `run` of the peer that was heard last. */
+  run?: number;
+  /** The `run` that has last answered this node's session. */
+  answeringRun?: number;
 }
 
 /** Delivers messages to other nodes once and in order, or reports that it could not. See DESIGN.md. */
 export class Sessions {
+  readonly interruptions: Interruptions;
   readonly #host: SessionsHost;
   readonly #self: Address;
   readonly #clock: Clock;
@@ -56,6 +62,7 @@ export class Sessions {
     this.#host = host;
     this.#self = address(SYSTEM_ACTOR, host.node);
     this.#clock = host.clock;
+    this.interruptions = new Interruptions(host.clock);
     this.#knownSince = this.#sweptAt = host.clock.now();
   }
 
@@ -150,6 +157,7 @@ export class Sessions {
       incoming.stop();
     }
     this.#peers.clear();
+    this.interruptions.close();
   }
 
   #control(node: string, given: Message): void {
@@ -159,14 +167,25 @@ export class Sessions {
     // A `Data` stands for envelopes, and is never sent itself.
     if (!facts.success || !message || message.type === 'session.Data') return;
     const peer = this.#use(node);
-    if (isForSender) return peer.outgoing.receive({ ...(message as ToSender), ...facts.output });
-    const { lost = 0 } = facts.output;
-    if (lost > 0 && lost !== peer.toldLoss) {
-      const text = `A session of ${node} has ended, and some of its messages to this node may not have arrived; see the log of ${node}.`;
-      this.#host.warn('SESSION_ENDED', text);
+    this.#learn(node, peer, facts.output);
+    if (isForSender) peer.outgoing.receive({ ...(message as ToSender), ...facts.output });
+    else peer.incoming.receive({ ...(message as ToReceiver), ...facts.output });
+  }
+
+  /** Finds out whether messages from `node` to this one may have been lost. */
+  #learn(node: string, peer: PeerSessions, { run, ageMs, loss, lossFor = this.#run }: SenderFacts): void {
+    peer.run = run;
+    // Only an answer says when its sender has started. A watch that began since then concerns the successor.
+    if (ageMs !== undefined) {
+      if (run !== (peer.answeringRun ?? run))
+        this.interruptions.announce(node, 'node-restarted', this.#clock.now() - ageMs);
+      peer.answeringRun = run;
     }
-    peer.toldLoss = lost;
-    peer.incoming.receive({ ...(message as ToReceiver), ...facts.output });
+    if (loss === undefined || loss === peer.toldLoss || lossFor !== this.#run) return;
+    peer.toldLoss = loss;
+    const text = `A session of ${node} has ended, and some of its messages to this node may not have arrived; see the log of ${node}.`;
+    this.#host.warn('SESSION_ENDED', text);
+    this.interruptions.announce(node, 'session-ended');
   }
 
   /** Most messages concern the same actor as the one before, and comparing costs less than splitting and hashing. */
@@ -200,17 +219,18 @@ export class Sessions {
         clock: {},
       }),
       transmit: (envelope) => transport.send(envelope),
+      interrupted: (reason) => this.interruptions.announce(node, reason),
+      lastRun: () => peer.run,
     };
     const outgoing = new OutgoingSession(link);
     const take: Deliver = (envelope) => {
       outgoing.extend();
       return deliver(envelope);
     };
-    const peer = {
+    const peer: PeerSessions = {
       outgoing,
       incoming: new IncomingSession(link, take, this.#knownSince),
       isUsed: true,
-      toldLoss: 0,
     };
     this.#peers.set(node, peer);
     return peer;

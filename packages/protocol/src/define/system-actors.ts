@@ -14,7 +14,7 @@ import type { AddressOf, MessageTo, Receiver } from './typed-address.ts';
 
 // The actors with which a chart uses the system that runs it.
 
-/** Notifies a watcher that an actor has ended permanently. A supervised restart does not count. */
+/** Notifies a watcher that an actor has ended, or that messages may be lost. A supervised restart does not count. */
 export interface Terminated extends Message {
   readonly type: 'Terminated';
   readonly actor: Address;
@@ -82,7 +82,8 @@ export function fromAsk<
 
 /**
  * Logic that watches an actor on any node: `invoke: { src: fromWatch(), input: { actor: 'stock@b' }, onDone }`.
- * When that actor has ended or does not exist, it sends `Terminated` to its parent, and finishes.
+ * When that actor has ended or does not exist, or messages to or from its node may have been lost, it sends
+ * `Terminated` to its parent, and finishes.
  * It fails with `HOST_REQUIRED` unless `spawn` or `entities` runs the machine.
  */
 export function fromWatch(): ObservableActorLogic<Terminated, { readonly actor: Address }> {
