@@ -56,13 +56,16 @@ export class PendingAsks {
     delivery.isLossy = options.isLossy === true;
     const name = `${PREFIX}${this.#incarnationId}-${++this.#count}`;
     const from = address(name, this.#node);
-    return new Promise((resolve, reject) => {
+    const abort = () => this.fail(from, signal?.reason);
+    const reply = new Promise<Message>((resolve, reject) => {
       const due = this.#clock.now() + timeoutMs;
       this.#pending.set(from, { resolve, reject, to, delivery, timeoutMs, due });
       this.#wakeAt(due);
-      signal?.addEventListener('abort', () => this.fail(from, signal.reason));
+      signal?.addEventListener('abort', abort);
       send(from);
     });
+    // A caller that asks again passes the same signal.
+    return signal ? reply.finally(() => signal.removeEventListener('abort', abort)) : reply;
   }
 
   /** The delivery of the pending request at `from`. */

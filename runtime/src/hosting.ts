@@ -6,6 +6,7 @@ import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 import { storageMissingError } from './system-errors.ts';
 
+export { isAskName } from './asks.ts';
 export type { ActorStep } from './cells/actor-step.ts';
 export type { CellDriver, MigrationsAt, RestoredPromises } from './cells/cell-driver.ts';
 export type { CellHold } from './cells/cell-hold.ts';

@@ -1,9 +1,9 @@
 // Checks the names of a system's options.
-// Only other packages of Synod pass `hasExpired`, `delivery` and `isLossy`, so no error offers them.
+// Only other packages of Synod pass `hasExpired`, `handBack`, `delivery` and `isLossy`, so no error offers them.
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { checkOptions, SynodError } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
-import type { LeasedCellOptions } from './cells/types.ts';
+import type { CellOptions, LeasedCellOptions } from './cells/types.ts';
 
 const SPAWN_OPTIONS = 'input persist version migrate mailbox supervision';
 const WITHIN_SPAWN = {
@@ -11,10 +11,10 @@ const WITHIN_SPAWN = {
   supervision: 'onFailure maxRestarts withinMs minDelayMs maxDelayMs',
 } as const;
 
-const withoutLease = ({ hasExpired: _, ...options }: LeasedCellOptions) => options;
+const withoutLease = ({ hasExpired: _, handBack: _back, ...options }: LeasedCellOptions) => options;
 
 export function checkSpawnOptions(given: LeasedCellOptions | undefined): void {
-  const options: Omit<LeasedCellOptions, 'hasExpired'> = given?.hasExpired ? withoutLease(given) : (given ?? {});
+  const options: CellOptions = given?.hasExpired ? withoutLease(given) : (given ?? {});
   checkNodeOptions('spawn', options, SPAWN_OPTIONS, { within: WITHIN_SPAWN });
   checkChoice('mailbox.overflow', options.mailbox?.overflow, ['drop-newest', 'drop-oldest']);
   checkChoice('supervision.onFailure', options.supervision?.onFailure, ['restart', 'stop', 'park', 'escalate']);

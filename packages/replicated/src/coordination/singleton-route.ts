@@ -29,6 +29,8 @@ export class SingletonRoute {
   /** Aborted when the present holder is no longer asked or believed. */
   #following = new AbortController();
   #waiting: { readonly from: Address; readonly message: Message; readonly due: number }[] = [];
+  /** How many of the first waiting messages were handed back. */
+  #handedBack = 0;
   #expiry: Timer | undefined;
   #isClosed = false;
 
@@ -59,6 +61,16 @@ export class SingletonRoute {
     this.#expiry ??= clock.setTimer(() => this.#expire(), MAX_WAIT_MS);
   }
 
+  /** Sends a message again that an instance has not taken. It goes before the waiting ones, which are newer. */
+  resend(from: Address, message: Message): void {
+    const [first] = this.#waiting;
+    if (first) this.#waiting.splice(this.#handedBack++, 0, { from, message, due: first.due });
+    else {
+      this.send(from, message);
+      this.#handedBack = this.#waiting.length;
+    }
+  }
+
   /** Must be called with the singleton's lease, whenever the lease table changes. */
   follow(holder: LeaseRecord | undefined): void {
     if (holder?.token === this.#holder?.token) return;
@@ -78,9 +90,9 @@ export class SingletonRoute {
     this.#announce(to);
   }
 
-  /** The holder of the lease with this token is about to stop the actor. */
+  /** The holder of the lease with this token stops the actor. This node may know only an earlier lease of it. */
   stopping(node: string, token: number): void {
-    if (this.#holder?.token !== token || this.#holder.node !== node) return;
+    if (this.#holder?.node !== node || this.#holder.token > token) return;
     this.#following.abort();
     this.#announce(null);
   }
@@ -118,6 +130,7 @@ export class SingletonRoute {
   #takeWaiting() {
     this.#expiry?.cancel();
     this.#expiry = undefined;
+    this.#handedBack = 0;
     return this.#waiting.splice(0);
   }
 

@@ -34,7 +34,7 @@ export interface Singleton<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly address$: Observable<Address | null>;
   /**
    * Sends a message. While the actor moves, the message waits for up to a minute.
-   * An orderly move loses none.
+   * A move loses none unless a node dies or its session ends.
    * @throws SynodError as `send` of a system; `MAILBOX_FULL` if 10,000 messages wait.
    */
   send(message: EventOf<TMachine>): void;
@@ -163,7 +163,10 @@ async function runActor(
   hasBegun: boolean,
 ): Promise<void> {
   const held = leaseOf(signal);
-  const lease = { hasExpired: () => held.isOver } satisfies LeasedCellOptions;
+  const lease = {
+    hasExpired: () => held.isOver,
+    handBack: (untaken) => routes.handBack(name, untaken),
+  } satisfies LeasedCellOptions;
   const actor = await system.spawn(name, logic, { ...options, ...lease }).catch((error: unknown) => {
     if (hasBegun && !signal.aborted) internalsOf(system).host.crashed(address(name, system.node), error, 'restart');
     throw error;
@@ -177,7 +180,8 @@ async function runActor(
   const ended = raceWithAbort(firstValueFrom(system.watch(actor.address)), signal).catch(() => {});
   try {
     await Promise.race([parked, ended]);
-    if (signal.aborted && !held.isOver) await Promise.race([hosted.quiesce(), held.ended]);
+    if (!signal.aborted) hosted.finished();
+    else if (!held.isOver) await Promise.race([hosted.quiesce(), held.ended]);
   } finally {
     hosted.ended();
     local$.next(local$.value.filter((each) => each !== name));
@@ -207,7 +211,8 @@ export async function askSingleton<TReply extends Message>(
     const to = present();
     const delivery = new RequestDelivery();
     const options: TrackedAskOptions = { timeoutMs: deadline - clock.now(), delivery, signal };
-    const moves = address$.subscribe(() => present() !== to && delivery.withdraw());
+    // A request that may have left must arrive, because only its refusal allows another try.
+    const moves = address$.subscribe(() => delivery.isUnsent && present() !== to && delivery.withdraw());
     try {
       return await system.ask<TReply>(to, message, options);
     } catch (error) {

@@ -2,25 +2,27 @@
 
 import { swim } from '@synod/machines/swim';
 import { fromAsk, fromRegistry, fromWatch, senderOf, sendToActor, singletonAddress } from '@synod/protocol';
-import { createTestCluster, type LogEntry } from '@synod/runtime';
+import { createTestCluster, type LogEntry, type SpawnOptions } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { expect, it, onTestFinished } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, setup } from 'xstate';
-import { coordinate } from '../../src/coordination/coordinate.ts';
+import { type Coordination, coordinate } from '../../src/coordination/coordinate.ts';
 
 const ONE = singletonAddress('one');
 const NODES = ['a', 'b', 'c'] as const;
 
 /** Three members, of which `a` and `b` offer to run the singleton. */
-async function start() {
+async function start(options: SpawnOptions = {}) {
   const log: LogEntry[] = [];
   const taken: string[] = [];
   const one = createMachine({
     on: {
       Note: { actions: ({ event }) => taken.push(`${event.text} ${senderOf(event)}`) },
+      Crash: { actions: () => expect.fail('crash') },
       Ping: { actions: sendToActor(({ event }) => senderOf(event), { type: 'Pong' }) },
     },
   });
+  const coordinations = new Map<string, Coordination>();
   const cluster = await createTestCluster({
     nodes: NODES,
     membership: swim({ seeds: ['a', 'b'] }),
@@ -28,12 +30,13 @@ async function start() {
     async setup(system) {
       const peers = NODES.filter((node) => node !== system.node);
       const coordination = await coordinate({ system, peers });
-      if (system.node !== 'c') await coordination.singleton('one', one);
+      coordinations.set(system.node, coordination);
+      if (system.node !== 'c') await coordination.singleton('one', one, options as never);
     },
   });
   onTestFinished(cluster.stop);
   const host = internalsOf(cluster.nodes.a).cells.has('one') ? 'a' : 'b';
-  return { cluster, log, taken, host, c: cluster.nodes.c } as const;
+  return { cluster, coordinations, log, taken, host, c: cluster.nodes.c } as const;
 }
 
 it('sendToActor reaches a singleton from a node that does not offer it, with its sender, during a move', async () => {
@@ -65,6 +68,95 @@ it('fromWatch tells of the end of a singleton, and fromAsk waits for its success
   await cluster.kill(host);
   await cluster.clock.advance(20_000);
   expect(actor.getSnapshot().value).toBe('answered');
+});
+
+it.each(['shutdown', 'close'])('the %s of its own node or coordination ends no actor of a chart', async (how) => {
+  const { cluster, coordinations, host } = await start();
+  const ends: string[] = [];
+  // The limit turns an endless loop into a failure.
+  const again = (what: string) => ({ guard: () => ends.push(what) < 20, target: 'serving', reenter: true });
+  const ping = { to: ONE, message: { type: 'Ping' } };
+  const machine: AnyStateMachine = createMachine({
+    initial: 'serving',
+    states: {
+      serving: {
+        invoke: [
+          { src: fromWatch(), input: { actor: ONE }, onDone: again('watch'), onError: again('watch') },
+          { src: fromRegistry(), input: { name: 'worker' }, onDone: again('registry'), onError: again('registry') },
+        ],
+        initial: 'asking',
+        states: {
+          asking: {
+            invoke: { src: fromAsk(), input: ping, onDone: 'waiting', onError: { actions: () => ends.push('ask') } },
+          },
+          waiting: { after: { 1: 'asking' } },
+        },
+      },
+    },
+  });
+  const node = how === 'shutdown' ? host : 'c';
+  await cluster.wait(cluster.nodes[node].spawn('desk', machine));
+  await cluster.clock.advance(10);
+  await cluster.wait(how === 'shutdown' ? cluster.nodes[node].shutdown() : coordinations.get(node)?.close());
+  await cluster.clock.advance(1_000);
+  expect(ends).toEqual([]);
+});
+
+it('a holder that is away for ten seconds loses no message or request that was on its way', async () => {
+  const { cluster, log, taken, host, c } = await start();
+  const sent: string[] = [];
+  c.send(ONE, { type: 'Ping' });
+  await cluster.clock.advance(1_000);
+  cluster.partition([host]);
+  const answer = c.ask(ONE, { type: 'Ping' }, { timeoutMs: 60_000 }).catch((error) => error);
+  for (let text = 0; text < 150; text++) {
+    if (text === 100) cluster.heal();
+    for (const system of Object.values(cluster.nodes)) {
+      system.send(ONE, { type: 'Note', text });
+      sent.push(`${text} system@${system.node}`);
+    }
+    await cluster.clock.advance(100);
+  }
+  await cluster.clock.advance(10_000);
+  expect(internalsOf(cluster.nodes[host]).cells.has('one')).toBe(false);
+  expect(taken.sort()).toEqual(sent.sort());
+  expect(await cluster.wait(answer)).toEqual({ type: 'Pong' });
+  expect(log.filter(({ text }) => text.includes('Note'))).toEqual([]);
+});
+
+it('the successor gets the messages and requests that have waited in the mailbox', async () => {
+  const { cluster, taken, host, c } = await start({ supervision: { minDelayMs: 60_000, maxDelayMs: 60_000 } });
+  c.send(ONE, { type: 'Crash' });
+  await cluster.clock.advance(1_000);
+  for (const text of [1, 2]) for (const system of [c, cluster.nodes[host]]) system.send(ONE, { type: 'Note', text });
+  const answer = c.ask(ONE, { type: 'Ping' }, { timeoutMs: 60_000 }).catch((error) => error);
+  await cluster.clock.advance(100);
+  expect(taken).toEqual([]);
+  cluster.partition([host]);
+  await cluster.clock.advance(10_000);
+  cluster.heal();
+  await cluster.clock.advance(10_000);
+  for (const node of ['c', host])
+    expect(taken.filter((text) => text.endsWith(`@${node}`))).toEqual([`1 system@${node}`, `2 system@${node}`]);
+  expect(await cluster.wait(answer)).toEqual({ type: 'Pong' });
+});
+
+it('only a node that has held a singleton can hand back a message, and only to its sender', async () => {
+  const { cluster, taken, host, c } = await start();
+  c.send(ONE, { type: 'Ping' });
+  await cluster.clock.advance(1_000);
+  const handBack = (node: 'a' | 'b', sender: string, text: string) =>
+    cluster.nodes[node].send('coordination:singletons@c', {
+      type: 'Untaken',
+      name: 'one',
+      sender,
+      message: { type: 'Note', text },
+    });
+  handBack(host === 'a' ? 'b' : 'a', 'x@c', 'no holder');
+  handBack(host, 'x@a', 'other node');
+  handBack(host, 'x@c', 'valid');
+  await cluster.clock.advance(1_000);
+  expect(taken).toEqual(['valid x@c']);
 });
 
 it('the app can send to a singletonAddress, and ask it', async () => {

@@ -64,6 +64,25 @@ it.each([
   expect(lossesOf(log)).toEqual([]);
 });
 
+it('a shutdown loses and reorders nothing if the holder has a backlog of over a second', async () => {
+  const { clock, log, taken, host, others } = await start(100);
+  const [{ system, handle }] = others as [typeof host];
+  const sink = await system.spawn('sink', createMachine({}));
+  const sent: string[] = [];
+  for (let count = 0; count < 300; count++) {
+    if (count === 20) {
+      for (let each = 0; each < 60; each++) host.system.send(sink.address, { type: 'Bye', text: 'x'.repeat(500_000) });
+      void host.system.shutdown();
+    }
+    sent.push(String(count));
+    handle.send({ type: 'Note', text: String(count) });
+    await clock.advance(10);
+  }
+  await clock.advance(10_000);
+  expect(taken).toEqual(sent);
+  expect(lossesOf(log)).toEqual([]);
+});
+
 it('announces an address only when the actor runs there', async () => {
   const { clock, taken, host, others } = await start(1);
   for (const { system, handle } of others) {
