@@ -1,3 +1,4 @@
+import type { Observable } from 'rxjs';
 import { firstValueFrom } from 'rxjs';
 import { expect, it, vi } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
@@ -59,7 +60,7 @@ it('a shutdown completes the streams of an entity, and fails a wait', async () =
     )
   ).get('1');
   await test.settle(entity.create());
-  const streams = [entity.snapshots$, entity.progress$].map((each) => each.forEach(() => {}));
+  const streams = [entity.snapshots$, entity.progress$].map((each: Observable<unknown>) => each.forEach(() => {}));
   const ends = Promise.allSettled([...streams, entity.waitFor(() => false)]);
   await test.clock.advance(100);
   await test.shutdown('a');

@@ -137,7 +137,7 @@ describe('an election', () => {
     await expect(calls[1]).rejects.toThrow('enough');
     controllers[0]?.abort(new Error('enough'));
     expect(runs[0]?.signal.aborted).toBe(true);
-    runs[0]?.end(result);
+    runs[0]?.end(result as string);
     await world.clock.advance(10);
     expect(await settled).toMatchObject([outcome, { status: 'rejected' }]);
     expect(world.state.held.size).toBe(0);

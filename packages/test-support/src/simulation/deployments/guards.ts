@@ -42,7 +42,7 @@ export async function changeApplyOfAll(fleet: Fleet, members: readonly string[],
   await Promise.all(members.map((node) => fleet.stop(node, 'graceful stop')));
   fleet.mayDiffer = true;
   for (const node of members) {
-    const refusal = await fleet.start(node, { rewrites }).catch(String);
+    const refusal = await fleet.start(node, { rewrites }).then(() => undefined, String);
     world.check('any code starts after a clean stop', refusal);
   }
   for (const node of members) await succeeds(world, 'each replica catches up', () => fleet.read(node));

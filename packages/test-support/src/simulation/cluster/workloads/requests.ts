@@ -56,8 +56,8 @@ export function requests(deployment: Deployment): Workload {
       // The delayed probes can also outlast a short suspicion, and a declared death ends the session.
       let isDeclaredDead = false;
       const watching = [from, to].map((node) =>
-        (deployment.running.get(node) as Incarnation).system.cluster?.events$.subscribe(({ type, member }) => {
-          isDeclaredDead ||= type === 'died' && [from, to].includes(member.node);
+        (deployment.running.get(node) as Incarnation).system.cluster?.events$.subscribe((event) => {
+          isDeclaredDead ||= event.type === 'died' && [from, to].includes(event.member.node);
         }),
       );
       const failure = await reply.then(() => undefined, String);
