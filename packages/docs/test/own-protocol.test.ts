@@ -23,7 +23,7 @@ const COMMANDS: readonly (readonly [command: string, output: RegExp, status?: nu
   ['check lock --all-models', /holds/],
   ['check lock --search walk --seed 7 --max-seconds 1 --json', /"unknown"/, 3],
   ['check lock --mutant forgets-queue --property "Mutual Exclusion" --first --save found.json', /✗/, 1],
-  ['replay found.json --module lock', /It goes wrong at/],
+  ['replay found.json --module lock', /It goes wrong at/, 1],
   ['replay found.json --module lock --as-test found.test.ts', /found\.test\.ts/],
   ['mutants lock --only forgets-queue --workers 1', /1 of 1 mutants found/],
   ['sim lock --strict --seeds 1..3 --minutes 0.1 --workers 1', /no seed failed/],
