@@ -145,7 +145,8 @@ export function catalogOf(
       : planner.byId(after);
     const rollback = await findRollback(query.status === 'parked');
     // A caller may leave the list early, so it fails before its first item.
-    const found = await gaps.find({ use, filters, orderField: plan.orderField, hasMisplaced: plan.hasMisplaced });
+    const { orderField, hasMisplaced } = plan;
+    const found = await gaps.find({ use, filters, rollback, orderField, hasMisplaced });
     const pagesOf = (filter: RowFilter) =>
       rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter);
     const pages = (): Pages => {
@@ -165,7 +166,7 @@ export function catalogOf(
   async function countRows(filters: readonly RowFilter[]): Promise<EntityCounts> {
     await checkStates(settings, rows, filters);
     const rollback = await findRollback(true);
-    const found = await gaps.find({ filters, use: 'count' });
+    const found = await gaps.find({ filters, rollback, use: 'count' });
     const groups = await (found.ids.size === 0
       ? groupAll(kindRows, filters, rollback)
       : groupPages(pagesToCount(kindRows, filters, found, rollback)));

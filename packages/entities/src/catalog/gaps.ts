@@ -14,6 +14,7 @@ import { FieldSample } from './field-sample.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LaterVersions } from './later-versions.ts';
 import { OutdatedRows } from './outdated-rows.ts';
+import { correctedRow, type Rollback } from './rollback.ts';
 import { checkFieldsExist, hasField, isMissingField, SAMPLE_ROWS, searchPages } from './rows.ts';
 import type { Columns } from './state-map.ts';
 import { runningVersionOf } from './stranded.ts';
@@ -29,6 +30,7 @@ const RECHECK_MS = 60_000;
 const MAX_COMPUTED = 1_000;
 
 export interface GapQuery {
+  readonly rollback?: Rollback | undefined;
   readonly filters: readonly RowFilter[];
   /** The field of its order, and whether a row that passes a filter lacks it. */
   readonly orderField?: string | undefined;
@@ -163,7 +165,7 @@ export class QueryGaps {
         names.some((name) => hasField(stored, name) && !hasField(row, name)),
       );
       if (changed.length > 0) this.#checkIsNewest();
-      this.#decide(search, changed);
+      await this.#decide(search, changed);
     }
   }
 
@@ -181,7 +183,8 @@ export class QueryGaps {
   }
 
   async #findIn(rows: OutdatedRows, search: Search): Promise<void> {
-    for await (const page of rows.find(search.filters, search.names, search.use === 'page')) this.#decide(search, page);
+    for await (const page of rows.find(search.filters, search.names, search.use === 'page'))
+      await this.#decide(search, page);
   }
 
   /** Judges the rows of an early release, which do not tell their version. */
@@ -241,20 +244,20 @@ export class QueryGaps {
 
   async #judge(search: Search, page: readonly EntitySummary[]): Promise<ComputedRow[]> {
     const computed = await this.#computed(page.filter(({ id }) => !search.ids.has(id)));
-    this.#decide(search, computed);
+    await this.#decide(search, computed);
     return computed;
   }
 
-  #decide(search: Search, computed: readonly ComputedRow[]): void {
-    const { ids, matches, use } = search;
+  async #decide(search: Search, computed: readonly ComputedRow[]): Promise<void> {
+    const { ids, matches, use, rollback } = search;
     const fresh = computed.filter(({ row }) => !ids.has(row.id));
     if (use === 'page' && ids.size + fresh.length > MAX_COMPUTED)
       throw incompleteError(
         `A served list cannot be read, because over ${MAX_COMPUTED} of the entities "${this.#settings.name}" have missing or outdated states or fields; call migrateAll(), and let the option fields return the same names for every entity.`,
       );
     for (const each of fresh) {
-      const { row } = each;
-      const unknown = search.filters.map((filter) => this.#unknownFor(filter, search, each));
+      const row = rollback ? await correctedRow(rollback, each.row) : each.row;
+      const unknown = search.filters.map((filter) => this.#unknownFor(filter, search, { ...each, row }));
       // One filter that surely selects the row decides.
       const isSelected = search.filters.some((filter, at) => !unknown[at] && predicateOf(filter)(row));
       const what = unknown.find(Boolean);
