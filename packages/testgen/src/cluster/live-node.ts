@@ -78,7 +78,9 @@ export class RunningTestNode {
     this.#proxy.reach(name, transport.url);
     this.#system.trace$.subscribe((record) => this.#note(record));
     this.up = true;
-    this.#actor = await this.#system.spawn(actorOf(this.address), this.#protocol, {
+    // The test decides about the loss and the order of each message, so they bypass the sessions.
+    const protocol: Protocol = { ...this.#protocol, channels: 'lossy' };
+    this.#actor = await this.#system.spawn(actorOf(this.address), protocol, {
       // The seed is the checker's, so random choices match the model.
       input: { seed: 1, ...this.member.input },
       supervision: { onFailure: 'stop' },
