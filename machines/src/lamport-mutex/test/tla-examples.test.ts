@@ -14,11 +14,11 @@ import { act, guard, withoutRequest, withRequest } from '../machine.ts';
 const process = replacing({
   request: act((mutex) => ({
     change: withRequest(mutex, mutex.self, mutex.clock),
-    send: { to: mutex.peers, message: { type: 'Request', timestamp: mutex.clock } },
+    send: { to: mutex.peers, message: { type: 'Request', timestamp: mutex.clock + 1 } },
   })),
   acknowledge: act('Request', (mutex, { from, timestamp }) => ({
-    change: { clock: lamportReceive(mutex.clock, timestamp), ...withRequest(mutex, from, timestamp) },
-    reply: { type: 'Acknowledge', timestamp: 0 },
+    change: { clock: lamportReceive(mutex.clock, timestamp - 1), ...withRequest(mutex, from, timestamp - 1) },
+    reply: { type: 'Acknowledge', timestamp: 1 },
   })),
   hear: act('Acknowledge', ({ heard }, { from }) => ({ change: { heard: { ...heard, [from]: 0 } } })),
   isGranted: guard(
@@ -27,12 +27,12 @@ const process = replacing({
   ),
   release: act((mutex) => ({
     change: { heard: {}, ...withoutRequest(mutex, mutex.self) },
-    send: { to: mutex.peers, message: { type: 'Release', timestamp: 0 } },
+    send: { to: mutex.peers, message: { type: 'Release', timestamp: 1 } },
   })),
   forget: act('Release', (mutex, { from }) => ({ change: withoutRequest(mutex, from) })),
 })(mutex);
 
-/** Clocks go from 0 to 5 here, and from 1 to 6 there. */
+/** Clocks go from 0 to 5 here, and from 1 to 6 there and in messages. */
 const within = (nodes: Parameters<typeof inRole>[0]): boolean =>
   inRole<MutexContext>(nodes, 'process').every(({ context }) => context.clock <= 5);
 
