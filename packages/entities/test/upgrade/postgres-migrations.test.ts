@@ -15,6 +15,7 @@ import {
   postgresStore,
   postgresTransportSchema,
 } from '../../src/stores/postgres/index.ts';
+import { autocommit } from '../autocommit.ts';
 import { openOrders, startStoreSystem } from '../stores/support.ts';
 import { RELEASES } from './builds.ts';
 
@@ -101,7 +102,7 @@ describe.skipIf(lacksPostgres).each(RELEASES)('the PostgreSQL schema of $version
     await admin.query(postgresSchema());
     const bills = await open();
     await bills.get('1').create();
-    await sqlSender(bills).send(app, '1', { type: 'PAY' });
+    await sqlSender(bills).send(autocommit(app), '1', { type: 'PAY' });
     await bills.get('1').waitFor(({ value }) => value === 'paid');
     await bills.close();
   });
@@ -117,9 +118,9 @@ describe.skipIf(lacksPostgres)('a migration', () => {
     const reader = await createRole(admin, url, 'reader', 'ALTER DEFAULT PRIVILEGES GRANT EXECUTE ON ROUTINES;');
     await admin.query(postgresSchema());
     const sender = sqlSender({ name: 'order', machine: createMachine({}), version: 1 });
-    await sender.send(webhook, 'keys', { type: 'ADD' });
-    await expect(sender.create(webhook, 'new')).rejects.toThrow('permission denied');
-    await expect(sender.send(reader, 'keys', { type: 'ADD' })).rejects.toThrow('permission denied');
+    await sender.send(autocommit(webhook), 'keys', { type: 'ADD' });
+    await expect(sender.create(autocommit(webhook), 'new')).rejects.toThrow('permission denied');
+    await expect(sender.send(autocommit(reader), 'keys', { type: 'ADD' })).rejects.toThrow('permission denied');
   });
 
   it('fails without an effect while a table stays locked', async () => {
