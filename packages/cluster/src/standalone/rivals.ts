@@ -26,7 +26,7 @@ export function rivalsOfFounder(file: NodeFile, contacts: readonly JoinContact[]
 export const foundedTwice = (node: string, urls: readonly string[]) =>
   new SynodError(
     'CLUSTER_AMBIGUOUS',
-    `${node} serves no requests, because it is the only member of its cluster, and has met another cluster of the same name at ${urls.join(', ')}, as after a second "synod init". Keep the cluster that clients have used, and start the nodes of the other with empty directories. If you keep ${node}, it serves again once each of these addresses has joined it, or is no longer in --join.`,
+    `${node} serves no requests, because it is the only member of its cluster, and has met another cluster of the same name at ${urls.join(', ')}, as after a second "synod init". Keep the cluster that clients have used, and start the nodes of the other with empty directories. If you keep ${node}, restart it if it has ended; it serves again once each of these addresses has joined it, or is no longer in --join.`,
   );
 
 interface Search {

@@ -83,7 +83,7 @@ export async function checkReplay<State>(replay: Replay<State>): Promise<FinalSn
   if (unapplied || hashOf(itemsOf(state)) === known.hash) return final;
   throw new SynodError(
     'REPLICATED_REPLAY_DIFFERS',
-    `${system.node} does not start "${name}", because its stored commands up to index ${known.index} now give another state: apply or initial has changed, or apply is not deterministic. To keep the state, start the former code, wait until status() has a leader, and call system.shutdown() before you deploy again. If other nodes serve, this one may instead join them with an empty disk, and take their state. To accept the new result, run "synod recover"; see packages/docs/reference/replication.md.`,
+    `${system.node} does not start "${name}", because its stored commands up to index ${known.index} now give another state: apply or initial has changed, or apply is not deterministic. To keep the state, pause the clients, start the former code, wait until status() has a leader, and call system.shutdown() on all nodes before you deploy again. To accept the new result, run "synod recover"; see packages/docs/reference/replication.md.`,
     { details: { name, node: system.node, index: known.index } },
   );
 }
