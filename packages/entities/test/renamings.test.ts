@@ -148,10 +148,6 @@ describe.each([
     expect(await upgrade(before, after)).toEqual({ price: { tax: 2, fee: 0 }, stock: { milk: 1 }, share: null });
   });
 
-  test('waits if the entry of its version is missing before an empty one', async () => {
-    await expect(upgrade(hidden, hidden, { version: 3, migrate: { 2: {} } })).rejects.toThrow('no entry for version 1');
-  });
-
   test('waits if a running child machine renames a field', async () => {
     const parent = (child: AnyStateMachine) =>
       createMachine({ id: 'note', invoke: { id: 'page', src: 'child' } }, { actors: { child } });

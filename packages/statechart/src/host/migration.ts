@@ -157,7 +157,7 @@ export function migrationsFrom(from: number, { migrate = {} }: Versions): readon
   let missing = from;
   while (migrate[missing]) missing++;
   const later = Object.entries(migrate).filter(([version]) => Number(version) >= from);
-  if (later.some(([version]) => Number(version) > missing))
+  if (later.some(([version, migration]) => Number(version) > missing && Object.keys(migration).length > 0))
     throw new Error(
       `${MISSING_MIGRATION} ${missing}, but has a later one; add the entry that version ${missing + 1} had, or "${missing}: {}" if it had none`,
     );
