@@ -15,7 +15,7 @@ export interface Holding {
 /** The secrets that one actor holds. It keeps only texts, so it keeps no object of the app alive. */
 export class HeldSecrets {
   readonly #current = new Map<string, Holding>();
-  /** What the running or latest step has replaced. That step may have both copied and cleared a secret. */
+  /** The holdings that the running or latest step has replaced. It may have both copied and cleared a secret. */
   #replaced: Holding[] = [];
   #hidden: SecretSet | undefined;
   #withheld: SecretSet | undefined;

@@ -12,7 +12,7 @@ import { RecordedHistory } from './history.ts';
 
 const parameters = { nodes: v.number(), clients: v.number(), seed: v.number(), seconds: v.number() };
 
-/** What `synod sim` says about its run in the header of its trace. */
+/** The simulation and its parameters, as `synod sim` writes them into the header of a trace. */
 const simulatedSchema = v.object({
   ...v.partial(v.object(parameters)).entries,
   simulation: v.string(),

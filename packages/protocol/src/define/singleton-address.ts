@@ -5,7 +5,7 @@ import type { AddressOf, Receiver } from './typed-address.ts';
 
 const PREFIX = 'synod.singleton.';
 
-/** What stands in place of the node in the addresses of a coordination's singletons. */
+/** The placeholder for the node in the addresses of a coordination's singletons. */
 export const singletonNodeOf = (coordination: string): string => PREFIX + coordination;
 
 export const isSingletonAddress = (to: Address): boolean => to.includes(PREFIX) && nodeOf(to).startsWith(PREFIX);

@@ -36,7 +36,7 @@ export interface AskInput<T extends Receiver = AnyEventObject> {
   readonly timeoutMs?: number | undefined;
 }
 
-/** What a system does for the machines that it runs. */
+/** The services that a system gives to the actors of `fromAsk`, `fromWatch` and `fromRegistry`. */
 export interface SystemServices {
   /** The request ends when `signal` is aborted. */
   ask(input: AskInput, signal: AbortSignal): Promise<Message>;

@@ -2,7 +2,7 @@ import type { Address, Message } from '@synod/statechart/internal';
 import type { AnyActorLogic, EventFromLogic } from 'xstate';
 import type { Received } from './envelope.ts';
 
-/** What an address leads to: a machine, or the union of the messages that it takes. */
+/** The receiver at an address: a machine, or the union of the messages that it takes. */
 export type Receiver = AnyActorLogic | Message;
 
 /** The runtime adds `from` and `at` to the messages of a protocol. */

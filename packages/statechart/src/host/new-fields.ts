@@ -36,7 +36,7 @@ function variantsOf(factory: ContextFactory): unknown[] {
 
 const constantsByFactory = new WeakMap<ContextFactory, readonly string[]>();
 
-/** Those of a function's `fields` that have the same value in all its variants, and with `stored` as its input. */
+/** The `fields` to which a context function gives one value, in all trial calls and with `stored` as input. */
 function constantsAmong(fields: readonly string[], machine: AnyStateMachine, stored: unknown): string[] {
   const factory = machine.config.context as ContextFactory;
   const { context, names } = initialContextOf(machine);
