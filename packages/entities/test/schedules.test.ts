@@ -243,11 +243,10 @@ describe('a promise whose state an overdue timer leaves', () => {
   });
 });
 
-it('an expression from the context with ? as its month is logged', async () => {
+it('an expression from the context with ? as its month is refused', async () => {
   const app = startApp();
   const delays = { nightly: cron(() => '0 3 * * ? *', { timeZone: 'UTC' }) };
-  await (await app.deploy(jobOf(false, { delays }))).get('1').create();
-  expect(app.codes()).toEqual(['SCHEDULE_AMBIGUOUS']);
+  await expect((await app.deploy(jobOf(false, { delays }))).get('1').create()).rejects.toThrow('month ?');
 });
 
 it('a metric shows how late timers are', async () => {

@@ -1,13 +1,6 @@
 // This module has its own entry, so that only apps with a schedule load the library.
 
-import {
-  checkOptions,
-  type DelayArguments,
-  delayUntil,
-  describeError,
-  SynodError,
-  warnOnce,
-} from '@synod/statechart/internal';
+import { checkOptions, type DelayArguments, delayUntil, describeError, SynodError } from '@synod/statechart/internal';
 import { Cron } from 'croner';
 import type { EventObject, MachineContext } from 'xstate';
 
@@ -43,10 +36,6 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
     typeof timeZone === 'function' ? 'UTC' : timeZone,
     0,
   );
-  const doubt = typeof expression === 'string' && doubtAbout(expression);
-  if (doubt) warnOnce('SCHEDULE_AMBIGUOUS', doubt);
-  const doubtOf = (args: DelayArguments<TContext, TEvent>) =>
-    typeof expression === 'function' ? doubtAbout(expression(args)) : undefined;
   const dueAt = (args: DelayArguments<TContext, TEvent>, now: number) =>
     nextTime(
       typeof expression === 'function' ? expression(args) : expression,
@@ -54,7 +43,7 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
       now,
     );
   const isFixed = typeof expression === 'string' && typeof timeZone === 'string';
-  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, isFixed, catchUp, doubtOf }));
+  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, isFixed, catchUp }));
 }
 
 const invalid = (why: string, cause?: unknown) =>
@@ -74,6 +63,7 @@ function nextTime(expression: unknown, timezone: unknown, now: number): number {
   const key = `${expression}:${timezone}:${Math.floor(now / 1_000)}`;
   const known = nextTimes.get(key);
   if (known !== undefined) return known;
+  checkQuestionMarks(expression);
   let next: Date | null;
   try {
     // With this rule, a list of hours does not run twice when the clocks go back.
@@ -91,10 +81,12 @@ function nextTime(expression: unknown, timezone: unknown, now: number): number {
 const FIELDS = ['second', 'minute', 'hour', 'day', 'month', 'weekday'];
 
 /** Other dialects allow `?` only for the day and the weekday. Elsewhere, it shows that the fields are shifted. */
-function doubtAbout(expression: string): string | undefined {
+function checkQuestionMarks(expression: string): void {
   const values = expression.trim().split(/\s+/);
   const names = FIELDS.slice(-values.length);
-  if (!names.some((name, at) => values[at] === '?' && !name.endsWith('day'))) return undefined;
+  if (!names.some((name, at) => values[at] === '?' && !name.endsWith('day'))) return;
   const reading = names.map((name, at) => `${name} ${values[at]}`).join(', ');
-  return `The cron schedule "${expression}" is read as ${reading}, where ? means any. If it comes from AWS, remove its last field, the year, and write weekdays as names. Otherwise, write * for ?.`;
+  throw invalid(
+    `"${expression}" would be read as ${reading}. If it comes from AWS, remove its last field, the year, and write weekdays as names. Otherwise, write * for ?`,
+  );
 }

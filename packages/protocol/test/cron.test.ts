@@ -70,13 +70,11 @@ describe('cron', () => {
     expect(nextAfter(delay, Date.parse('2027-10-31T00:30Z'))).toBe(Date.parse('2027-10-31T13:30Z'));
   });
 
-  it('says once how it reads a question mark outside the day and the weekday', () => {
-    const warn = spyOnWarnings();
-    for (const expression of ['0 3 * * ? *', '0 3 * * ? *', '0 0 3 * * ?', '0 3 ? * MON', '@daily'])
-      cron(expression, { timeZone: 'UTC' });
-    expect(warn.mock.calls).toEqual([
-      [expect.stringContaining('second 0, minute 3, hour *, day *, month ?, weekday *')],
-    ]);
+  it('refuses a question mark outside the day and the weekday', () => {
+    for (const expression of ['0 0 3 * * ?', '0 3 ? * MON', '@daily']) cron(expression, { timeZone: 'UTC' });
+    expect(() => cron('0 3 * * ? *', { timeZone: 'UTC' })).toThrow(
+      'second 0, minute 3, hour *, day *, month ?, weekday *',
+    );
   });
 
   it('takes its expression and zone from the context', () => {

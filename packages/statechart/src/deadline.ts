@@ -17,8 +17,6 @@ export interface DueAt<TArguments> {
   /** Whether a schedule does not depend on the context. */
   readonly isFixed?: boolean;
   readonly catchUp?: boolean;
-  /** Describes a likely mistake in an expression that comes from the context. */
-  doubtOf?(args: TArguments): string | undefined;
 }
 
 // The keys of a deadline's parts. All copies of Synod share them.

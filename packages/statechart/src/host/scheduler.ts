@@ -108,8 +108,6 @@ export class UndoableScheduler {
   #nextRun(machine: AnyStateMachine, until: DueAt<unknown>, args: unknown, next: Timing): Timing {
     const { self } = args as { self: InternalActor };
     const { schedule } = next;
-    const doubt = until.doubtOf?.(args);
-    if (doubt) this.#host.warn?.('SCHEDULE_AMBIGUOUS', doubt, { once: true });
     if (schedule === undefined) return next;
     // XState cancels the timers of the states that it leaves after it has computed the new delays.
     const running = this.#timersOf(self, schedule).map((timer) => this.#positionOf(timer));
