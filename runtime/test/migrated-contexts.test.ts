@@ -261,6 +261,23 @@ describe('the schema of a context', () => {
     await expect(deploy([{ context }], withSchema(form))).rejects.toThrow('context.phone');
   });
 
+  it('takes no context for a draft that lacks a field which each new one gets from its input', async () => {
+    const { deploy } = await stored(holding({}));
+    const schema = v.object({ cents: v.number() });
+    const making = (context: unknown) => holding({}, { context }, { schemas: { input: schema, context: schema } });
+    await expect(
+      deploy(
+        [{}],
+        making(({ input }: { input: object }) => ({ ...input })),
+      ),
+    ).rejects.toThrow('refuses context.cents');
+    const draft = await deploy(
+      [{}],
+      making(({ input }: { input: object }) => ({ offer: input })),
+    );
+    expect(draft.getSnapshot().context).toEqual({});
+  });
+
   it('takes an initial value for a draft, also from a migration', async () => {
     const { deploy } = await stored(holding({ address: '' }));
     const machine = holding({}, { context: { mail: '' } }, { schemas: { context: form } });

@@ -1,4 +1,4 @@
-import type { AnyMachineSnapshot } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
@@ -8,6 +8,7 @@ import { copyOfInitial } from './initial-context.ts';
 import { initialContextOf } from './initial-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
+import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
 import { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
 
@@ -77,9 +78,7 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
   const result = resultOf(() => schema.validate(context));
   if (!result) return { doubt: `${name} throws or returns a promise, so it checks nothing; use a synchronous schema` };
   if (result.issues) {
-    const paths = result.issues.map(({ path = [] }) =>
-      Array.from(path, (part) => (typeof part === 'object' ? part.key : part)),
-    );
+    const paths = pathsOf(result);
     // The message has only paths, because the text of an issue may quote a secret.
     const shown = [...new Set(paths.map((path) => ['context', ...path].map(String).join('.')))].slice(0, 5).join(', ');
     const before = Object(stored());
@@ -89,7 +88,8 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
       );
     // A draft has a refused value of the machine's own making. It may gain further such fields, but lose none.
     const isDraft = paths.some(isOwn) && paths.every((path) => isOwn(path) || valueAt(before, path) === MISSING);
-    if (!isDraft) throw new Error(`after the migration, ${name} refuses ${shown}`);
+    const isNeverMissing = (path: Path) => valueAt(context, path) === MISSING && comesFromInput(machine, path);
+    if (!isDraft || paths.some(isNeverMissing)) throw new Error(`after the migration, ${name} refuses ${shown}`);
     return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
   }
   // A schema may return the same default object each time.
@@ -107,6 +107,18 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
     };
   snapshot.context = filled;
   return { added };
+}
+
+const pathsOf = ({ issues = [] }: SchemaResult = {}): Path[] =>
+  issues.map(({ path = [] }) => Array.from(path, (part) => (typeof part === 'object' ? part.key : part)));
+
+/** Whether each new context has a top-level field, because the schema of the input requires it. */
+function comesFromInput({ schemas, config }: AnyStateMachine, [field = '', ...inner]: Path): boolean {
+  const required = pathsOf(resultOf(() => Object(schemas).input?.['~standard'].validate({})));
+  if (inner.length > 0 || typeof config.context !== 'function' || !required.some(([key]) => key === field))
+    return false;
+  const input = Object.fromEntries(required.map(([key]) => [key, createPlaceholder()]));
+  return field in Object(contextFor(config.context as ContextFactory, input));
 }
 
 /** Undefined if the schema throws or is asynchronous. */
