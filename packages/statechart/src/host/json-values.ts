@@ -18,7 +18,10 @@ type Path = (string | number)[];
 
 const placeOf = (path: Path): string => path.join('.').replace(/^snapshot\./, '');
 
-/** Copies a result of `StorageEncoder`. A Date stays one, for the databases that have that type. */
+/**
+ * Converts a result of `StorageEncoder`, and may share its contexts.
+ * A Date stays one, for the databases that have that type.
+ */
 export function toJsonValue(value: unknown, types: TypedPlace[], path: Path = []): unknown {
   if (Array.isArray(value)) return itemsToJson(value, types, path);
   if (isPlainObject(value)) return (ERROR in value ? errorToJson : fieldsToJson)(value as Fields, types, path);
@@ -84,9 +87,24 @@ const VALUE_FIELDS = new Set<Path[number]>(['context', 'input', 'output', 'error
 
 const isWithinValue = (path: Path): boolean => path.some((key) => VALUE_FIELDS.has(key));
 
+/** Whether an encoded value needs no conversion. Most contexts need none, and this look is faster than a copy. */
+function isJson(value: unknown): boolean {
+  if (typeof value === 'string') return !value.includes('\0');
+  if (typeof value !== 'object') return typeof value === 'boolean' || Number.isFinite(value);
+  if (value === null) return true;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length; at++) if (!isJson(value[at])) return false;
+    return true;
+  }
+  if (value.constructor !== Object) return false;
+  for (const key in value)
+    if (key === ACTOR || key === ERROR || key.includes('\0') || !isJson((value as Fields)[key])) return false;
+  return true;
+}
+
 function partToJson(part: unknown, key: Path[number], types: TypedPlace[], path: Path): unknown {
   if (typeof part === 'string') return textToJson(part, path);
-  if (typeof part === 'boolean' || Number.isFinite(part)) return part;
+  if (typeof part === 'boolean' || Number.isFinite(part) || (key === 'context' && isJson(part))) return part;
   path.push(key);
   const converted = toJsonValue(part, types, path);
   path.pop();
