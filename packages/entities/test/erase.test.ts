@@ -325,6 +325,25 @@ it('changes nothing if a field that is not named has an erased text, until the c
   expect((await historyOf(t, entity))[0]?.context).toMatchObject({ note: '(erased)', ...others });
 });
 
+it.each([false, true])('finds the values that a field had under an earlier name (migrated: %s)', async (isMigrated) => {
+  const { deploy } = await deployments('local');
+  const machine = createMachine({
+    id: 'guest',
+    context: ({ input }) => input as object,
+    on: { SET: { actions: assign(({ event }) => event.values) } },
+  });
+  const old = (await deploy(machine, { historyMs: HOUR })).get('1');
+  await old.create({ mail: 'old@example.com' });
+  await old.send({ type: 'SET', values: { mail: ADDRESS } });
+  const migrate = { 1: { context: ({ mail }: { mail: string }) => ({ email: mail }), drops: ['mail'] } };
+  const guests = await deploy(machine, { historyMs: HOUR, version: 2, migrate });
+  if (isMigrated) await guests.migrateAll();
+  await expect(guests.erase('1', EMAIL)).rejects.toThrow('"mail"');
+  expect((await guests.erase('1', WITH_COPIES)).missing).toEqual([]);
+  expect(await contextOf(guests.get('1'))).toEqual({ email: '(erased)' });
+  expect(has(await all(guests.get('1').history()), '@example.com')).toBe(false);
+});
+
 it('treats the bare input of a promise as a field, and erases a cut error and a caller unasked', async () => {
   const t = new TestInstances();
   const mail = fromPromise(async ({ input }) => fail(`${'x'.repeat(280)} ${input}`));

@@ -4,6 +4,8 @@ import { type ErasureHooks, eraseStored } from '../operator/erase/erasure.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import { computedFieldsOf } from '../row/details.ts';
+import { versionOf } from '../row/state.ts';
+import { silentView } from '../row/view.ts';
 import { entitiesClosedError, entityLabel } from '../shared/errors.ts';
 
 /** The method `erase` of an instance. */
@@ -22,7 +24,12 @@ export function eraseMethodOf(kind: EditedKind, server: EntityServer): EntitiesA
     checkOptions('erase', options, 'fields copies by');
     checkOpen();
     const hostVersion = context.isHost ? context.version : undefined;
-    const result = await eraseStored(kind, id, options, { hostVersion, onProgress: checkOpen, revalidate, fieldsOf });
+    const migrated: ErasureHooks['migrated'] = (actor) => {
+      const view = versionOf(actor) < context.version && silentView(context, id, actor, undefined);
+      return view && view.mismatch === undefined ? view.actor : undefined;
+    };
+    const hooks = { hostVersion, onProgress: checkOpen, revalidate, fieldsOf, migrated };
+    const result = await eraseStored(kind, id, options, hooks);
     for (const field of result.missing)
       context.warn(
         'ENTITY_INVALID',

@@ -1,6 +1,6 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
-import { ACTOR, CHILD, ERROR, SENDER } from '@synod/statechart/internal/host';
+import { ACTOR, type ActorRecord, CHILD, ERROR, SENDER } from '@synod/statechart/internal/host';
 import { mapFields } from '../../history/redact.ts';
 import { MIN_LENGTH, type SoughtTexts } from './sought-texts.ts';
 
@@ -29,6 +29,8 @@ export interface ErasureRules {
   readonly erasesCopies: boolean;
   /** The texts of the named fields that the passes have met so far. */
   readonly texts: SoughtTexts;
+  /** Returns the migrated form of an actor of an earlier version, if this process can compute it. */
+  migrated(actor: ActorRecord): ActorRecord | undefined;
 }
 
 /** The findings of one pass. */
@@ -89,6 +91,11 @@ export class Eraser {
     const { length } = this.#hits;
     const result = erase();
     return [result, this.#hits.splice(length)];
+  }
+
+  /** The form of an actor from which a survey learns further texts, because a field may have had another name. */
+  migrated(actor: ActorRecord): ActorRecord | undefined {
+    return this.#pass === 'survey' ? this.#rules.migrated(actor) : undefined;
   }
 
   /** Returns a function that erases a value of the app. A bare text or list counts as a field with this name. */

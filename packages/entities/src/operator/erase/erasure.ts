@@ -32,6 +32,7 @@ export interface ErasureHooks {
   onProgress?(records: number): void;
   /** Makes the owner of a shard drop its copies, and returns true, if that is this instance. */
   revalidate?(shard: number): boolean;
+  migrated?: ErasureRules['migrated'];
   /** Computes the fields for lists. It returns undefined if this instance cannot. */
   fieldsOf?(rowId: string, state: RowContent): EntityFields | null | undefined;
 }
@@ -79,7 +80,8 @@ class Erasure implements Source {
     this.label = entityLabel(kind.name, id);
     this.#kind = kind;
     this.#id = id;
-    this.#rules = { names: new Set(fields), id, erasesCopies: copies === 'erase', texts: new SoughtTexts() };
+    const { migrated = () => undefined } = hooks;
+    this.#rules = { names: new Set(fields), id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), migrated };
     this.#copies = copies;
     this.#hooks = hooks;
     this.#editor = rowEditor(kind);
@@ -103,7 +105,11 @@ class Erasure implements Source {
     try {
       await this.#write(new Eraser('copies', this.#rules), async () => kept, note);
       // A message may have become a dead letter meanwhile.
-      return await this.#resultOf(await this.#write(new Eraser('all', this.#rules), () => this.#keptRows()));
+      const findings = await this.#write(new Eraser('all', this.#rules), () => this.#keptRows());
+      // Only the survey knows the names that a migration gives, and the values under them.
+      for (const name of survey.withShortValues) findings.withShortValues.add(name);
+      for (const name of survey.found) findings.found.add(name);
+      return await this.#resultOf(findings);
     } finally {
       // Without the announcement, the owner notices the change at its next read or write of the entity.
       const shard = shardOfRow(this.rowId, this.#kind.opened.shards);

@@ -39,7 +39,10 @@ function remainingTraits(traits: ValueTraits, before: unknown, after: unknown): 
 const withTraits = <T extends { readonly traits?: ValueTraits | undefined }>(before: T, after: T): T =>
   before === after || !before.traits ? after : { ...after, traits: remainingTraits(before.traits, before, after) };
 
-export function erasedActor(actor: ActorRecord, { data }: Eraser): ActorRecord {
+export function erasedActor(actor: ActorRecord, eraser: Eraser): ActorRecord {
+  const { data } = eraser;
+  const migrated = eraser.migrated(actor);
+  if (migrated) erasedActor(migrated, eraser);
   const snapshot = (stored: ActorRecord['snapshot']): ActorRecord['snapshot'] =>
     changed(stored, {
       context: data('context'),
