@@ -3,7 +3,7 @@
 import { recoverGroups } from '@synod/replicated';
 import { describe, expect, test } from 'vitest';
 import { recoverStore } from '../../src/stores/replicated/index.ts';
-import { warnOfHiddenEntities } from '../../src/stores/sorted/node-data.ts';
+import { checkHiddenEntities } from '../../src/stores/sorted/node-data.ts';
 import { numberedIds } from './support.ts';
 import { VirtualNodes } from './virtual-nodes.ts';
 
@@ -137,11 +137,13 @@ describe('a change of the store', () => {
     },
   );
 
-  test('a local store with entities refuses an empty list of peers, and a database gets a warning', async () => {
+  test('a local store with entities refuses an empty list of peers and a new database', async () => {
     const nodes = await filledStore();
     await nodes.kill('a');
     await expect(nodes.start('a', 'a')).rejects.toMatchObject({ code: 'ENTITY_STORE_MISMATCH' });
-    await warnOfHiddenEntities(nodes.node('a').system, 'order');
+    const { system } = nodes.node('a');
+    await expect(checkHiddenEntities(system, 'order', async () => true)).rejects.toThrow('export and import');
+    await checkHiddenEntities(system, 'order', async () => false);
     expect(nodes.log).toContain('ENTITY_STORE_UNUSED');
   });
 

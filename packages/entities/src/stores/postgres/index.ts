@@ -6,7 +6,7 @@ import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
 import { attached } from '../../shared/attached.ts';
 import { checkSchemaName } from '../../values/ids.ts';
-import { warnOfHiddenEntities } from '../sorted/node-data.ts';
+import { checkHiddenEntities } from '../sorted/node-data.ts';
 import { type PostgresDatabase, postgresDatabase } from './database.ts';
 import { dumpPostgres } from './dump.ts';
 import { indexOfField, postgresIndexBuilder } from './field-indexes.ts';
@@ -23,7 +23,7 @@ import { postgresRows } from './rows.ts';
 import { checkEncoding, postgresSchema, STORE_LAYOUT } from './schema.ts';
 import { migrateTables } from './schema-change.ts';
 import { postgresSearch } from './search.ts';
-import { PostgresSet } from './set.ts';
+import { findSet, PostgresSet } from './set.ts';
 import { watchPools } from './sql-outside.ts';
 import { postgresSqlRuns } from './sql-runs.ts';
 import { postgresTrouble } from './trouble.ts';
@@ -105,10 +105,10 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
     async open({ system, name, shards, onReset }) {
       const { warn, logError, clock } = internalsOf(system).host;
       if ('advance' in clock) warn('CLOCK_UNSUPPORTED', VIRTUAL_CLOCK);
-      await warnOfHiddenEntities(system, name);
       const release = connections.retain();
       try {
         await prepareSchema(database, system);
+        await checkHiddenEntities(system, name, async () => !(await findSet(database, name)));
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
         const rows = postgresRows(set);
         if (set.stored.lacksMarks) await fillMarks(database.query, database.schema, set.id, rows.load);

@@ -40,7 +40,7 @@ interface SetOptions {
 const noRowsIf = (states: string[]) => (error: unknown) =>
   states.includes(sqlStateOf(error)) ? [] : Promise.reject(error);
 
-async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): Promise<StoredSet | undefined> {
+export async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): Promise<StoredSet | undefined> {
   // A standby refuses READ WRITE. Its rows may be old.
   const [found] = await leaseQuery<StoredSet>(`${BEGIN_BRIEFLY} SET TRANSACTION READ WRITE;
     SELECT json_build_object('id', id, 'shards', cardinality(tokens), 'identity', identity,

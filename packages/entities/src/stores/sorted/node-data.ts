@@ -60,10 +60,19 @@ export async function checkLocalTable(system: System, name: string, hasLog: bool
   return !hasLog;
 }
 
-/** For a store outside the node: warns if the node's own storage holds entities of this name. */
-export async function warnOfHiddenEntities(system: System, name: string): Promise<void> {
-  if (await internalsOf(system).host.storage.table?.(name).read(hasEntities)) warnOfUnusedStore(system, name, 'local');
-  if (await hasReplicatedLog(system, name)) warnOfUnusedStore(system, name, 'replicated');
+/**
+ * For a store outside the node: warns if the node's own storage holds entities of this name.
+ * @throws SynodError `ENTITY_STORE_MISMATCH` if that store `isNew`, and so cannot have got them.
+ */
+export async function checkHiddenEntities(system: System, name: string, isNew: () => Promise<boolean>): Promise<void> {
+  const isLocal = await internalsOf(system).host.storage.table?.(name).read(hasEntities);
+  if (!isLocal && !(await hasReplicatedLog(system, name))) return;
+  const kind = isLocal ? 'local' : 'replicated';
+  if (await isNew())
+    throw storeMismatchError(
+      `The entities "${name}" are in the ${kind} store of ${system.node}, and the database has never had them. Move them with synod entities export and import, or start with an empty storage to begin afresh.`,
+    );
+  warnOfUnusedStore(system, name, kind);
 }
 
 /** @throws SynodError `NAME_TAKEN` if the entities are open. */
