@@ -5,7 +5,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { type AnyStateMachine, createMachine, fromPromise } from 'xstate';
 import type { EntitiesOptions, EntityTable } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
-import { STRANDED_ROW_ID } from '../src/values/ids.ts';
+import { SCAN_ROW_ID, STRANDED_ROW_ID } from '../src/values/ids.ts';
 import { range, TestInstances } from './instances.ts';
 import { CustomStore } from './upgrade/custom-store.ts';
 
@@ -40,6 +40,26 @@ async function site(first: AnyStateMachine, common: Partial<EntitiesOptions> = {
 const V2 = { version: 2, migrate: { 1: {} } };
 const to2 = (migration: object) => ({ version: 2, migrate: { 1: migration } });
 const ALL = ['0', '1', '2'];
+
+const holding = (context: object) => createMachine({ id: 'sub', context });
+
+test.each<[string, AnyStateMachine, AnyStateMachine, object]>([
+  ['a field and a new version', holding({ total: 5 }), holding({ cents: 0 }), { version: 2 }],
+  ['a field', holding({ total: 5 }), holding({ cents: 0 }), {}],
+  ['a state', idle, subscription({}, 'running'), {}],
+])(
+  'sleeping entities count as stranded after the renaming of %s without a migration',
+  async (_, old, next, versions) => {
+    const { t, deploy } = await site(old);
+    await t.clock.advance(HOUR);
+    const subs = await deploy(next, versions);
+    await t.clock.advance(MINUTE);
+    expect(await t.settle(subs.summary())).toMatchObject({ stranded: { count: 3 }, parked: { count: 0 } });
+    const repaired = await deploy(old, versions);
+    await t.clock.advance(MINUTE);
+    expect(await t.settle(repaired.summary())).toMatchObject({ stranded: { count: 0 }, parked: { count: 0 } });
+  },
+);
 
 describe('a timer that sleeping entities gain', () => {
   const withStates = (states: object) => subscription({ type: 'parallel', states });
@@ -139,12 +159,12 @@ describe('a new version', () => {
     expect([t.logs, list.mock.calls]).toEqual([[], []]);
   });
 
-  test('without timers and invokes loads no entity', async () => {
+  test('loads each unfinished entity once', async () => {
     const { t, deploy } = await site(idle);
     await deploy(idle, { version: 2 });
     const load = vi.spyOn(t.tables.get('sub') as EntityTable, 'load');
     await t.clock.advance(MINUTE);
-    expect(load.mock.calls.flatMap(([ids]) => ids)).toEqual([STRANDED_ROW_ID]);
+    expect(load.mock.calls.flatMap(([ids]) => ids)).toEqual([SCAN_ROW_ID, ...ALL, STRANDED_ROW_ID]);
   });
 
   test('whose migration throws for entities that would gain a timer is reported in one line', async () => {

@@ -76,7 +76,9 @@ describe('the scan for sleeping entities of an earlier version', () => {
     const counts = new Map<number, number>();
     for (const tenth of range(120)) {
       await t.clock.advance(100);
-      if (!counts.has(loaded().length)) counts.set(loaded().length, tenth);
+      // The rows of a page are loaded in several batches.
+      const begun = 100 * Math.ceil(loaded().length / 100);
+      if (!counts.has(begun)) counts.set(begun, tenth);
     }
     expect([...counts.keys()]).toEqual([0, 100, 200, 300, 400, 500]);
     expect((counts.get(500) as number) - (counts.get(100) as number)).toBeGreaterThanOrEqual(4 * 15);
@@ -121,12 +123,12 @@ describe('the scan for sleeping entities of an earlier version', () => {
 
   it.each([
     ['machine', [second, { version: 2 }], [20, 0, 1]],
-    ['migration', [first, V2], [19, 1, 0]],
+    ['migration', [first, V2], [20, 1, 0]],
   ] as const)('is repeated if the %s changes under the same version', async (_, [machine, options], expected) => {
     const { t, plans, age, look } = await site(20);
     for (const [id, type] of ['PAUSE', 'BREAK'].entries()) await t.settle(plans.get(`${id}`).send({ type }));
     await age();
-    expect(await look(first, { version: 2 })).toEqual([19, 0, 0]);
+    expect(await look(first, { version: 2 })).toEqual([20, 0, 0]);
     expect(await look(machine, options)).toEqual(expected);
   });
 

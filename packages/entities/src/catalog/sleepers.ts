@@ -22,7 +22,7 @@ export interface Sleepers {
   /** How many wait for `migrateAll`, by the states that they have after their migration. */
   readonly byState: Map<string, number>;
   readonly ids: string[];
-  /** The number of those whose migration fails, and the id of one. */
+  /** The number of those that do not fit the machine, and the id of one. */
   failing: number;
   failingId?: string;
   readonly failingRows: string[];
@@ -41,8 +41,8 @@ function judge({ context }: EntityHost, found: Sleepers, rowId: string, state: E
   const view = silentView(context, idOfRow(rowId), state.actor, state.dropped);
   const isOlder = versionOf(state.actor) < context.version;
   if (view.mismatch !== undefined) {
-    // An entity of this version is parked when it is loaded, and counts as such.
-    if (!isOlder) return false;
+    // An entity of this version that has been loaded counts as parked.
+    if (isParked && !isOlder) return false;
     if (found.failing++ < MAX_IDS) found.failingRows.push(rowId);
     found.failingId ??= idOfRow(rowId);
     return false;
@@ -58,7 +58,7 @@ function judge({ context }: EntityHost, found: Sleepers, rowId: string, state: E
 }
 
 /**
- * Loads each unfinished row that may gain work, unless the last scan has cleared it. While another chart runs, either
+ * Loads each unfinished row, unless the last scan has cleared it. While another chart runs, either
  * may be the one that stays, so the scan then only counts the rows of earlier versions.
  */
 export async function findSleepers(host: EntityHost, { map, stored }: KindRows, look: PacedLook): Promise<Sleepers> {
@@ -70,10 +70,11 @@ export async function findSleepers(host: EntityHost, { map, stored }: KindRows, 
   const isAlone = withoutClients(context.ownership()).members.every(
     (member) => member.version === version && (member.chart ?? chart) === chart,
   );
-  if (!map.hasWorkAnywhere || (!isAlone && version === 1)) return found;
+  if (!isAlone && version === 1) return found;
   const newest = isAlone ? version : version - 1;
+  // The census counts the rows whose columns show that they do not fit.
   const mayWait = (row: EntitySummary) =>
-    row.status !== 'done' && (row.details?.version ?? 0) <= newest && map.mayHaveWork(row);
+    row.status !== 'done' && (row.details?.version ?? 0) <= newest && map.fateOf(row).doubt !== 'unfit';
   const last = await loadLastScan(host, chart);
 
   async function visit({ id }: EntitySummary): Promise<void> {

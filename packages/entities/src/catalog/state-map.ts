@@ -120,13 +120,6 @@ export class StateMap {
     });
   }
 
-  /** Whether `mayHaveWork` can hold for a row that fits. */
-  get hasWorkAnywhere(): boolean {
-    const { machine } = this.#settings;
-    const states = [...stateIndexOf(machine).byPath.values()];
-    return states.some(hasWork) || Object.values(machine.implementations.actors).some(isMachine);
-  }
-
   /** Whether a finished entity can be in `state`. */
   mayBeFinal(state: string): boolean {
     const { machine } = this.#settings;

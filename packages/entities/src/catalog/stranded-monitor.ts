@@ -37,7 +37,7 @@ function complaintsOf(name: string, found: Stranded): string[] {
     example &&
       `No host can run ${totalOf(unfit)} of the entities "${name}", because migrate lacks an entry or a state for them, as for version ${example.details?.version} in ${JSON.stringify(example.states.at(-1))}; correct the option migrate.`,
     sleepers.failing > 0 &&
-      `No host can run ${sleepers.failing} of the entities "${name}", because their migration fails, as for the id ${JSON.stringify(sleepers.failingId)}. Its snapshot has the reason; correct the option migrate.`,
+      `No host can run ${sleepers.failing} of the entities "${name}", because their migration fails or is missing, as for the id ${JSON.stringify(sleepers.failingId)}. Its snapshot has the reason; correct the option migrate.`,
     waitingIn(sleepers) > 0 &&
       `${waitingIn(sleepers)} of the entities "${name}" have gained work that does not start by itself, such as an invoke: ${commonestStatesOf(sleepers)}. Call migrateAll() to start it for all of them; the earlier machine cannot run them afterwards.`,
     messages > 0 &&

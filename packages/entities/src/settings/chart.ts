@@ -1,9 +1,9 @@
 import { isMachine } from '@synod/statechart/internal';
-import { stateIndexOf, type Versions } from '@synod/statechart/internal/host';
+import { initialFieldNamesOf, stateIndexOf, type Versions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { fingerprint } from '../values/ids.ts';
 
-/** The parts of a machine and of its child machines that decide which work a restore starts. */
+/** The parts of a machine and of its child machines that decide whether a restore fits, and which work it starts. */
 function outlineOf(machine: AnyStateMachine, ancestors: readonly unknown[]): unknown {
   const ofLogic = (logic: unknown) =>
     isMachine(logic) && !ancestors.includes(logic) ? outlineOf(logic, [...ancestors, logic]) : null;
@@ -15,12 +15,12 @@ function outlineOf(machine: AnyStateMachine, ancestors: readonly unknown[]): unk
     always.map(({ target = [] }) => target.map(({ id }) => id)),
   ]);
   const children = Object.entries(machine.implementations.actors).filter(([, logic]) => isMachine(logic));
-  return [states, children.map(([name, logic]) => [name, ofLogic(logic)])];
+  return [states, initialFieldNamesOf(machine), children.map(([name, logic]) => [name, ofLogic(logic)])];
 }
 
 /**
- * A short text that changes with the version, the migrations, and the timers, invokes and eventless transitions of
- * the states. It ignores what functions contain, so all builds of an app have the same one.
+ * A short text that changes with the version, the migrations, the initial fields, and the states with their timers,
+ * invokes and eventless transitions. It ignores what functions contain, so all builds of an app have the same one.
  */
 export function chartOf({ machine, version, migrate }: Versions & { readonly machine: AnyStateMachine }): string {
   const parts = [version, migrate, outlineOf(machine, [machine])];
