@@ -56,9 +56,10 @@ describe.each(STORES)('on the %s store, a host reports without a request', (kind
   test('the entities that lack their entry in migrate', async () => {
     const { deploy, expectLog, expectView } = await site();
     await (await deploy(cart)).get('1').create();
-    await (await deploy(bag, V2)).get('2').create();
     const second = { context: (context: object) => context };
-    const gauges = gaugesOf(await deploy(bag, { version: 3, migrate: { 2: second } }));
+    const orders = await deploy(bag, { version: 3, migrate: { 2: second } });
+    await orders.get('2').create();
+    const gauges = gaugesOf(orders);
     await expectLog('as for version 1 in "cart"');
     expect(await gauges()).toEqual([1, 0]);
     await expectView({ name: 'order', id: '1', status: 'active', stranded: 'migration' });

@@ -18,9 +18,9 @@ export interface LastScan {
   replace(reportedIds: readonly string[]): Promise<unknown>;
 }
 
-/** Loads a row that belongs to the whole kind. Only the owner of shard 0 can replace it. */
-export async function loadKindRow(host: EntityHost, id: string) {
-  const location = { id, shard: 0, token: host.tokenOf(0) ?? 0 };
+/** Loads a row that belongs to the whole kind. Replacing it takes the current `token` of shard 0. */
+export async function loadKindRow(host: EntityHost, id: string, token = host.tokenOf(0) ?? 0) {
+  const location = { id, shard: 0, token };
   const place: RowPlace = { host, location, epoch: undefined };
   const row = await host.context.table.load(id, { shard: 0, found: (_, { epoch }) => (place.epoch = epoch) });
   return {

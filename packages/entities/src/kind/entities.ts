@@ -5,7 +5,8 @@ import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { EntitiesApi, EntitiesOptions, EntityApi } from '../api/types.ts';
 import { catalogOf } from '../catalog/catalog.ts';
-import { kindRowsOf } from '../catalog/kind-rows.ts';
+import { kindRowsOf, queriedTableOf } from '../catalog/kind-rows.ts';
+import { checkMigrationsAreKept, recordMigrations } from '../catalog/needed-migrations.ts';
 import { runningVersionOf } from '../catalog/stranded.ts';
 import { StrandedMonitor } from '../catalog/stranded-monitor.ts';
 import { ChangeFeed } from '../changes/feed.ts';
@@ -125,9 +126,12 @@ async function startInstance(
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
   };
   const abort = (error: unknown) => stop().then(() => Promise.reject(error));
+  if (settings.isHost) await checkMigrationsAreKept(owner, queriedTableOf(table, opened)).catch(abort);
   const startRole = settings.isHost ? startHostRole : startClientRole;
   const { ownership, send, listen } = await startRole(settings, table, server).catch(abort);
   cleanUps.push(() => ownership.close());
+  // If that fails, as on a full disk, the next start repeats it.
+  if (settings.isHost) await recordMigrations(server).catch(() => {});
   if (settings.isHost) cleanUps.push(registerHost(settings, ownership));
   const calls = new EntityCalls(settings, send);
   const status = () => statusOf(server, calls, ownership);

@@ -146,7 +146,7 @@ export type RevisionRange = readonly [first: number, last: number];
 
 /**
  * A row holds an entity, the remains of a deleted one, or the content of a side row. A side row never has an `actor`,
- * and has at most one of `droppedFields`, `kept`, `scan`, `stranded` and `page`.
+ * and has at most one of `droppedFields`, `kept`, `scan`, `stranded`, `migrations` and `page`.
  */
 export interface EntityState {
   readonly format: number;
@@ -219,6 +219,8 @@ export interface EntityState {
   readonly kept?: KeptRecord;
   readonly scan?: ScanRecord;
   readonly stranded?: StrandedRecord;
+  /** The versions for which the option `migrate` has had an entry that changes anything. */
+  readonly migrations?: readonly number[];
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }

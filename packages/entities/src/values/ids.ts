@@ -32,6 +32,9 @@ export const SCAN_ROW_ID = `${ESCAPE}s`;
 /** The id of the row that records the last look for stranded entities. It is in shard 0. */
 export const STRANDED_ROW_ID = `${SCAN_ROW_ID}t`;
 
+/** The id of the row that lists the versions which have had a migration. It is in shard 0. */
+export const MIGRATIONS_ROW_ID = `${SCAN_ROW_ID}m`;
+
 /** Begins the id of a row that holds a kept message. The rest is the key by which operators name the message. */
 export const KEPT_PREFIX = `${ESCAPE}d`;
 
