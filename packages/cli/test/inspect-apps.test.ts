@@ -1,5 +1,6 @@
 /** @module-tag exhaustive */
 
+import { execFileSync } from 'node:child_process';
 import { createSynodInspector } from '@synod/inspector/xstate';
 import { emptyDirectory, startCommand } from '@synod/test-support/command/synod';
 import { openTestSocket } from '@synod/test-support/inspector';
@@ -36,6 +37,14 @@ it('synod inspect keeps the addresses for apps and systems after a restart, even
   first.child.kill('SIGINT');
   await first.ended;
   expect(await start()).toMatchObject({ appUrl: first.appUrl, publisherToken: first.publisherToken });
+});
+
+it('synod inspect keeps its tokens out of git', async () => {
+  const directory = await emptyDirectory();
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: directory, encoding: 'utf8', stdio: 'pipe' });
+  git('init');
+  await startCommand(['inspect', '--json'], undefined, directory).saw(/\{.*\}/s);
+  expect(git('status', '--porcelain', '--ignored')).toBe('!! .synod/\n');
 });
 
 it.each(['short', 'with space in it, and long enough'])(

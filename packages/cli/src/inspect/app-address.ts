@@ -1,5 +1,5 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 /** Holds the URL that apps in this directory connect to, so that it survives a restart of the inspector. */
 export const APP_URL_FILE = '.synod/inspector-url';
@@ -22,7 +22,9 @@ export const readPublisherToken = async (): Promise<string | undefined> =>
 
 export const savePublisherToken = (token: string): Promise<void> => save(PUBLISHER_TOKEN_FILE, token);
 
+/** The line has a token, so git must ignore its folder. */
 async function save(file: string, line: string): Promise<void> {
   await mkdir(dirname(file), { recursive: true });
+  await writeFile(join(dirname(file), '.gitignore'), '*\n');
   await writeFile(file, `${line}\n`, { mode: 0o600 });
 }
