@@ -325,23 +325,44 @@ it('changes nothing if a field that is not named has an erased text, until the c
   expect((await historyOf(t, entity))[0]?.context).toMatchObject({ note: '(erased)', ...others });
 });
 
-it.each([false, true])('finds the values that a field had under an earlier name (migrated: %s)', async (isMigrated) => {
-  const { deploy } = await deployments('local');
+describe('a field that a migration has renamed', () => {
   const machine = createMachine({
     id: 'guest',
     context: ({ input }) => input as object,
     on: { SET: { actions: assign(({ event }) => event.values) } },
   });
-  const old = (await deploy(machine, { historyMs: HOUR })).get('1');
-  await old.create({ mail: 'old@example.com' });
-  await old.send({ type: 'SET', values: { mail: ADDRESS } });
-  const migrate = { 1: { context: ({ mail }: { mail: string }) => ({ email: mail }), drops: ['mail'] } };
-  const guests = await deploy(machine, { historyMs: HOUR, version: 2, migrate });
-  if (isMigrated) await guests.migrateAll();
-  await expect(guests.erase('1', EMAIL)).rejects.toThrow('"mail"');
-  expect((await guests.erase('1', WITH_COPIES)).missing).toEqual([]);
-  expect(await contextOf(guests.get('1'))).toEqual({ email: '(erased)' });
-  expect(has(await all(guests.get('1').history()), '@example.com')).toBe(false);
+  const context = ({ mail, euros }: { mail: unknown; euros: number }) => ({ email: mail, cents: 100 * euros });
+  const V2 = { historyMs: HOUR, version: 2, migrate: { 1: { context, drops: ['mail', 'euros'] } } };
+
+  async function site(earlier: unknown, latest: unknown) {
+    const { deploy } = await deployments('local');
+    const old = (await deploy(machine, { historyMs: HOUR })).get('1');
+    await old.create({ mail: earlier, euros: 5 });
+    await old.send({ type: 'SET', values: { mail: latest } });
+    return { deploy, guests: await deploy(machine, V2) };
+  }
+
+  it.each([
+    [false, 'old@example.com', ADDRESS],
+    [true, 'old@example.com', ADDRESS],
+    [false, 4711, 'Miller'],
+    [true, 4711, ''],
+  ])('must be named under both names (migrated: %s, values: %s and %s)', async (isMigrated, earlier, latest) => {
+    const { guests } = await site(earlier, latest);
+    if (isMigrated) await guests.migrateAll();
+    await expect(guests.erase('1', WITH_COPIES)).rejects.toThrow('from "mail", which');
+    await guests.erase('1', { fields: ['email', 'mail'] });
+    expect(await contextOf(guests.get('1'))).toEqual({ email: latest && '(erased)', cents: 500 });
+    const contexts = (await all(guests.get('1').history())).map((record) => record.context);
+    expect(JSON.stringify(contexts)).not.toMatch(/example|4711|Miller/);
+  });
+
+  it('is among the unreached places once the migration has been removed', async () => {
+    const { deploy, guests } = await site('old@example.com', ADDRESS);
+    await guests.migrateAll();
+    const { unreached } = await (await deploy(machine, { historyMs: HOUR, version: 2 })).erase('1', WITH_COPIES);
+    expect(unreached).toContain('values that an earlier version of the machine has stored under another name');
+  });
 });
 
 it('treats the bare input of a promise as a field, and erases a cut error and a caller unasked', async () => {

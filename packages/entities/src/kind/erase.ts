@@ -24,11 +24,11 @@ export function eraseMethodOf(kind: EditedKind, server: EntityServer): EntitiesA
     checkOptions('erase', options, 'fields copies by');
     checkOpen();
     const hostVersion = context.isHost ? context.version : undefined;
-    const migrated: ErasureHooks['migrated'] = (actor) => {
+    const migrate: ErasureHooks['migrate'] = (actor) => {
       const view = versionOf(actor) < context.version && silentView(context, id, actor, undefined);
       return view && view.mismatch === undefined ? view.actor : undefined;
     };
-    const hooks = { hostVersion, onProgress: checkOpen, revalidate, fieldsOf, migrated };
+    const hooks = { hostVersion, onProgress: checkOpen, revalidate, fieldsOf, migrate };
     const result = await eraseStored(kind, id, options, hooks);
     for (const field of result.missing)
       context.warn(

@@ -55,6 +55,7 @@ export {
   migratedStatePath,
   migratedValue,
   migrationsFrom,
+  REMOVED_MIGRATION,
   type Versions,
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent, refusalByChildren } from './outcome.ts';
@@ -82,7 +83,7 @@ export {
 } from './retry-policy.ts';
 export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
-export { ACTOR, BUFFER, CHILD, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
+export { ACTOR, BUFFER, CHILD, ERASED, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
 export type { Successor } from './successor.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { type DeferredEffect, StepTransaction, type StepTrigger } from './transaction.ts';

@@ -149,13 +149,20 @@ export const changesValues = ({ context, events }: Migration): boolean => !!(con
 /** Begins the reason why a value of an earlier version is refused. */
 export const MISSING_MIGRATION = 'migrate has no entry for version';
 
+/** Stands for an entry that `migrate` is known to have lost. It is never applied. */
+export const REMOVED_MIGRATION: Migration = { context: (old) => old };
+
 /**
  * Returns the migrations from version `from` to the current version, in order. Throws if one follows a missing entry.
  * That entry may have been removed, and the later migration would then misread the data.
  */
 export function migrationsFrom(from: number, { migrate = {} }: Versions): readonly Migration[] {
   let missing = from;
-  while (migrate[missing]) missing++;
+  while (migrate[missing] && migrate[missing] !== REMOVED_MIGRATION) missing++;
+  if (migrate[missing])
+    throw new Error(
+      `${MISSING_MIGRATION} ${missing} any more; put it back, or write "${missing}: {}" to convert nothing`,
+    );
   const later = Object.entries(migrate).filter(([version]) => Number(version) >= from);
   if (later.some(([version, migration]) => Number(version) > missing && Object.keys(migration).length > 0))
     throw new Error(

@@ -16,6 +16,9 @@ export const SENDER = 'synod$$sender';
 /** Marks the bytes of a Node Buffer. */
 export const BUFFER = 'synod$$buffer';
 
+/** Replaces a text that has been erased. */
+export const ERASED = '(erased)';
+
 /** Field names that cannot be stored. `toJSON` is one, because the MessagePack encoder would call it. */
 export const RESERVED = new Set([CHILD, ACTOR, ERROR, SENDER, BUFFER, '__proto__', 'toJSON']);
 

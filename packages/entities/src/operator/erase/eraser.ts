@@ -1,10 +1,8 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
-import { ACTOR, type ActorRecord, CHILD, ERROR, SENDER } from '@synod/statechart/internal/host';
+import { ACTOR, type ActorRecord, CHILD, ERASED, ERROR, SENDER } from '@synod/statechart/internal/host';
 import { mapFields } from '../../history/redact.ts';
 import { MIN_LENGTH, type SoughtTexts } from './sought-texts.ts';
-
-const ERASED = '(erased)';
 
 /** An erased word may equal the name of a field. */
 const PLAIN_WORD = /^[a-z_]{1,19}$/i;
@@ -29,8 +27,8 @@ export interface ErasureRules {
   readonly erasesCopies: boolean;
   /** The texts of the named fields that the passes have met so far. */
   readonly texts: SoughtTexts;
-  /** Returns the migrated form of an actor of an earlier version, if this process can compute it. */
-  migrated(actor: ActorRecord): ActorRecord | undefined;
+  /** Gets each actor that a survey meets. */
+  onActor?(actor: ActorRecord): void;
 }
 
 /** The findings of one pass. */
@@ -93,9 +91,8 @@ export class Eraser {
     return [result, this.#hits.splice(length)];
   }
 
-  /** The form of an actor from which a survey learns further texts, because a field may have had another name. */
-  migrated(actor: ActorRecord): ActorRecord | undefined {
-    return this.#pass === 'survey' ? this.#rules.migrated(actor) : undefined;
+  meet(actor: ActorRecord): void {
+    if (this.#pass === 'survey') this.#rules.onActor?.(actor);
   }
 
   /** Returns a function that erases a value of the app. A bare text or list counts as a field with this name. */

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SynodError } from '@synod/protocol';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EraseOptions, EraseResult } from '../../api/erase-types.ts';
 import { LOAD_PAGE } from '../../catalog/rows.ts';
 import type { EntityFields, EntityRow } from '../../contract/store.ts';
@@ -8,7 +9,7 @@ import type { HistoryEntry, HistoryMark } from '../../history/format.ts';
 import { droppedRowsOf } from '../../row/dropped.ts';
 import { keptRows, resentRecordOf } from '../../row/kept.ts';
 import { identityOf } from '../../row/late-event.ts';
-import { ABSENT_ENTITY, type RowContent, stateIfReadable, stateOfRow } from '../../row/state.ts';
+import { ABSENT_ENTITY, type RowContent, stateIfReadable, stateOfRow, versionOf } from '../../row/state.ts';
 import { entityBusyError, entityInvalidError, entityLabel, entityNotFoundError } from '../../shared/errors.ts';
 import { checkEntityId, rowIdOf, shardOfRow } from '../../values/ids.ts';
 import { packBytes, packCaller, unpackBytes } from '../../values/values.ts';
@@ -16,6 +17,7 @@ import { type EditedKind, type RowEdit, rowEditor } from '../row-editor.ts';
 import { Arrivals } from './arrivals.ts';
 import { editWith, erasedRow } from './entity-row.ts';
 import { Eraser, type ErasureRules, type Findings } from './eraser.ts';
+import { formerNamesIn, type Migrate } from './former-names.ts';
 import { eraseInbox, inboxPages } from './inbox.ts';
 import { erasedContent, erasedInboxRow } from './parts.ts';
 import { erasedBatches, erasedChains, type Source } from './records.ts';
@@ -32,7 +34,7 @@ export interface ErasureHooks {
   onProgress?(records: number): void;
   /** Makes the owner of a shard drop its copies, and returns true, if that is this instance. */
   revalidate?(shard: number): boolean;
-  migrated?: ErasureRules['migrated'];
+  readonly migrate?: Migrate;
   /** Computes the fields for lists. It returns undefined if this instance cannot. */
   fieldsOf?(rowId: string, state: RowContent): EntityFields | null | undefined;
 }
@@ -41,6 +43,12 @@ const copiesError = (label: string, names: Iterable<string>) =>
   new SynodError(
     'ENTITY_HAS_COPIES',
     `Nothing was erased, because the fields ${listOf(names)} of ${label} also have a text that would be erased; name those that are copies too, and set the option copies (--copies) to "keep" or "erase" for the others.`,
+  );
+
+const formerNamesError = (label: string, names: Iterable<string>) =>
+  new SynodError(
+    'ENTITY_HAS_COPIES',
+    `Nothing was erased, because a migration makes a named field of ${label} from ${listOf(names)}, which it still has under an earlier version; name these fields too.`,
   );
 
 const namedSideRows = (state: RowContent): string[] => [
@@ -64,6 +72,9 @@ class Erasure implements Source {
   /** The name of a field for each changed value outside the history, and the names for each changed record. */
   readonly #places: string[] = [];
   readonly #records = new Map<number, Set<string>>();
+  /** The versions of the machine in the row and its history, and the earlier names of the fields there. */
+  readonly #versions = new Set<number>();
+  readonly #formerNames = new Set<string>();
   readonly #kind: EditedKind;
   readonly #id: string;
   readonly #rules: ErasureRules;
@@ -80,8 +91,12 @@ class Erasure implements Source {
     this.label = entityLabel(kind.name, id);
     this.#kind = kind;
     this.#id = id;
-    const { migrated = () => undefined } = hooks;
-    this.#rules = { names: new Set(fields), id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), migrated };
+    const names = new Set(fields);
+    const onActor = (actor: ActorRecord) => {
+      this.#versions.add(versionOf(actor));
+      for (const name of hooks.migrate ? formerNamesIn(actor, names, hooks.migrate) : []) this.#formerNames.add(name);
+    };
+    this.#rules = { names, id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), onActor };
     this.#copies = copies;
     this.#hooks = hooks;
     this.#editor = rowEditor(kind);
@@ -97,6 +112,7 @@ class Erasure implements Source {
     if (!hasValues(this.#stateOf(row)) && kept.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
       throw entityNotFoundError(this.label);
     const survey = await this.#read(new Eraser('survey', this.#rules), row, kept);
+    if (this.#formerNames.size > 0 && this.#copies !== 'keep') throw formerNamesError(this.label, this.#formerNames);
     if (!survey.hasMetValues) return this.#resultOf(survey);
     if (!this.#copies) {
       const { withCopies } = await this.#read(new Eraser('copies', this.#rules), row, kept);
@@ -105,11 +121,7 @@ class Erasure implements Source {
     try {
       await this.#write(new Eraser('copies', this.#rules), async () => kept, note);
       // A message may have become a dead letter meanwhile.
-      const findings = await this.#write(new Eraser('all', this.#rules), () => this.#keptRows());
-      // Only the survey knows the names that a migration gives, and the values under them.
-      for (const name of survey.withShortValues) findings.withShortValues.add(name);
-      for (const name of survey.found) findings.found.add(name);
-      return await this.#resultOf(findings);
+      return await this.#resultOf(await this.#write(new Eraser('all', this.#rules), () => this.#keptRows()));
     } finally {
       // Without the announcement, the owner notices the change at its next read or write of the entity.
       const shard = shardOfRow(this.rowId, this.#kind.opened.shards);
@@ -129,7 +141,11 @@ class Erasure implements Source {
           records: [...this.#records.values()].filter((names) => names.has(field)).length,
         })),
       missing: fields.filter((field) => !findings.found.has(field)),
-      unreached: unreachedPlaces(findings, this.#hasOldFields(row), !!stateIfReadable(row)?.hasSpilled),
+      unreached: unreachedPlaces(findings, {
+        hasOldFields: this.#hasOldFields(row),
+        hasOldKeys: !!stateIfReadable(row)?.hasSpilled,
+        hasOldVersions: this.#versions.size > 1 || this.#formerNames.size > 0,
+      }),
     };
   }
 

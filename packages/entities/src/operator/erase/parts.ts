@@ -41,8 +41,7 @@ const withTraits = <T extends { readonly traits?: ValueTraits | undefined }>(bef
 
 export function erasedActor(actor: ActorRecord, eraser: Eraser): ActorRecord {
   const { data } = eraser;
-  const migrated = eraser.migrated(actor);
-  if (migrated) erasedActor(migrated, eraser);
+  eraser.meet(actor);
   const snapshot = (stored: ActorRecord['snapshot']): ActorRecord['snapshot'] =>
     changed(stored, {
       context: data('context'),

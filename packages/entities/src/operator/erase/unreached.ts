@@ -14,7 +14,10 @@ export const listOf = (names: Iterable<string>): string =>
     .join(', ');
 
 /** Names the places that may still have an erased value, beginning with those that concern this entity. */
-export function unreachedPlaces(findings: Findings, hasOldFields: boolean, hasOldKeys: boolean): string[] {
+export function unreachedPlaces(
+  findings: Findings,
+  { hasOldFields, hasOldKeys, hasOldVersions }: Record<'hasOldFields' | 'hasOldKeys' | 'hasOldVersions', boolean>,
+): string[] {
   const { hasLeftTexts, withShortValues, withKeys, withCopies, withOwnId, redacted } = findings;
   return [
     withCopies.size > 0 && `the fields ${listOf(withCopies)}, which have an erased text and were kept`,
@@ -27,6 +30,7 @@ export function unreachedPlaces(findings: Findings, hasOldFields: boolean, hasOl
     withShortValues.size > 0 &&
       `copies of ${listOf(withShortValues)} under other names, unless they are texts of at least 8 characters`,
     withKeys.size > 0 && `the keys of the objects in ${listOf(withKeys)}`,
+    hasOldVersions && 'values that an earlier version of the machine has stored under another name',
     hasOldKeys && 'the hashes of the events of older idempotency keys, until these expire',
     hasOldFields &&
       'the values that the option fields has computed for lists; call migrateAll in the app to renew them',
