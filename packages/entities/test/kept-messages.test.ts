@@ -195,6 +195,27 @@ describe('keptMessages', () => {
   });
 });
 
+it.each(['THROW', 'CREDIT'])('a message %s that has created its receiver is kept without a report', async (type) => {
+  const world = new TestInstances();
+  const sender = createMachine({
+    id: 'payer',
+    initial: 'paying',
+    states: {
+      paying: {
+        entry: sendToEntity('account', 'new', { type }, { input: {} }),
+        on: Object.fromEntries(BOTH.map((report) => [report, 'refunded'])),
+      },
+      refunded: {},
+    },
+  });
+  await world.open('a', account);
+  const payers = await world.open('a', sender);
+  await world.settle(payers.get('p').create());
+  await world.clock.advance(10_000);
+  expect(await world.settle(listed(payers))).toMatchObject([{ code: 'ENTITY_MESSAGE_IN_DOUBT' }]);
+  expect((await world.settle(payers.get('p').getSnapshot()))?.value).toBe('paying');
+});
+
 describe('a rejected message', () => {
   const NOT_TAKEN = 'EVENT_NOT_TAKEN';
   const MISSING = 'ENTITY_NOT_FOUND';

@@ -149,8 +149,13 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     if (isCreation) checkAbsent(row);
     if ((isCreation || operation.input) && !row.state.actor) await entity.create(current);
     if (!isCreation) await sendRequest(entity, current, isAlone);
-  } catch (error) {
-    if (isFinalRejection(error)) noteRejection(row, request, error);
+  } catch (cause) {
+    if (!isFinalRejection(cause)) throw cause;
+    const { key, mustBeTaken } = request.operation;
+    // The receiver keeps its input, so the sender must not refund it.
+    const hasCreated = mustBeTaken && !!row.state.actor && row.state.createdBy === key;
+    const error = hasCreated ? new SynodError('ENTITY_MESSAGE_IN_DOUBT', cause.message, { cause }) : cause;
+    noteRejection(row, request, error);
     throw error;
   }
   const code = row.state.receipts.find(({ key }) => key === request.operation.key)?.code;
