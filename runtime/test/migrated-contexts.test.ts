@@ -278,6 +278,21 @@ describe('the schema of a context', () => {
     expect(draft.getSnapshot().context).toEqual({});
   });
 
+  it('does the same for a field of an item', async () => {
+    const { deploy } = await stored(holding({ items: [{ price: 5 }] }));
+    const schema = v.object({ items: v.array(v.object({ cents: v.number() })) });
+    const context = ({ input }: { input: object }) => ({ ...input });
+    const machine = holding({}, { context }, { schemas: { input: schema, context: schema } });
+    await expect(deploy([{}], machine)).rejects.toThrow('refuses context.items.0.cents');
+  });
+
+  it('takes an erased text that a migration has moved', async () => {
+    const { deploy } = await stored(holding({ address: '(erased)' }));
+    const schema = v.object({ mail: v.pipe(v.string(), v.email()) });
+    const actor = await deploy([{ context: ({ address }) => ({ mail: address }) }], withSchema(schema));
+    expect(actor.getSnapshot().context).toEqual({ mail: '(erased)' });
+  });
+
   it('takes an initial value for a draft, also from a migration', async () => {
     const { deploy } = await stored(holding({ address: '' }));
     const machine = holding({}, { context: { mail: '' } }, { schemas: { context: form } });

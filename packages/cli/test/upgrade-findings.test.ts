@@ -222,6 +222,18 @@ describe('a renamed field', () => {
     expect(checkUpgrade(taking('hidden'), taking('hidden')).snapshots).toBeGreaterThan(0);
   });
 
+  it('of a spread fails if a schema has a default for the new name, but not for a further field', async () => {
+    const taking = (...fields: string[]) => {
+      const schema = v.object(Object.fromEntries(fields.map((field) => [field, v.optional(v.number(), 0)])));
+      return spreading({ input: schema, context: schema });
+    };
+    const { kind } = await open(taking('total'));
+    await kind.get('bob').create({ total: 5 });
+    const options = { entities: kind, version: 2 };
+    await expect(checkUpgrade(taking('total'), taking('cents'), options)).rejects.toThrow('"total" has gone');
+    await expect(checkUpgrade(taking('total'), taking('total', 'tip'), options)).resolves.toBeDefined();
+  });
+
   it('of a spread fails if the given inputs show it', async () => {
     const { kind } = await open(spreading());
     await kind.get('bob').create({ hidden: true });

@@ -1,4 +1,4 @@
-import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import type { AnyMachineSnapshot } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
@@ -11,6 +11,7 @@ import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
 import { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
+import { ERASED } from './storable.ts';
 
 /**
  * Migrates the context of a machine with `convert`, and gives its new fields their initial values.
@@ -83,12 +84,13 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
     const shown = [...new Set(paths.map((path) => ['context', ...path].map(String).join('.')))].slice(0, 5).join(', ');
     const before = Object(stored());
     const isOwn = (path: Path) =>
+      valueAt(context, path) === ERASED ||
       [before, { ...before, ...machine.config.context }].some((own) =>
         isKept(valueAt(own, path), valueAt(context, path)),
       );
     // A draft has a refused value of the machine's own making. It may gain further such fields, but lose none.
     const isDraft = paths.some(isOwn) && paths.every((path) => isOwn(path) || valueAt(before, path) === MISSING);
-    const isNeverMissing = (path: Path) => valueAt(context, path) === MISSING && comesFromInput(machine, path);
+    const isNeverMissing = (path: Path) => valueAt(context, path) === MISSING && comesFromInput(snapshot, path);
     if (!isDraft || paths.some(isNeverMissing)) throw new Error(`after the migration, ${name} refuses ${shown}`);
     return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
   }
@@ -112,13 +114,13 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
 const pathsOf = ({ issues = [] }: SchemaResult = {}): Path[] =>
   issues.map(({ path = [] }) => Array.from(path, (part) => (typeof part === 'object' ? part.key : part)));
 
-/** Whether each new context has a top-level field, because the schema of the input requires it. */
-function comesFromInput({ schemas, config }: AnyStateMachine, [field = '', ...inner]: Path): boolean {
-  const required = pathsOf(resultOf(() => Object(schemas).input?.['~standard'].validate({})));
-  if (inner.length > 0 || typeof config.context !== 'function' || !required.some(([key]) => key === field))
-    return false;
-  const input = Object.fromEntries(required.map(([key]) => [key, createPlaceholder()]));
-  return field in Object(contextFor(config.context as ContextFactory, input));
+/** Whether each new context has a missing field: the schema of the input requires it, and the context takes it over. */
+function comesFromInput({ machine: { schemas, config }, context }: AnyMachineSnapshot, path: Path): boolean {
+  const refused = pathsOf(resultOf(() => Object(schemas).input?.['~standard'].validate(context)));
+  if (typeof config.context !== 'function' || !refused.some((each) => isSame(each, path))) return false;
+  const [field = ''] = path;
+  const value = createPlaceholder();
+  return Object(contextFor(config.context as ContextFactory, { ...context, [field]: value }))[field] === value;
 }
 
 /** Undefined if the schema throws or is asynchronous. */

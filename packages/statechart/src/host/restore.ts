@@ -82,6 +82,8 @@ export interface RestoreResult {
   readonly migrationsAt: (storedPath: ActorIdPath) => readonly Migration[];
   /** The context fields of an actor that have got their initial values. */
   readonly addedFieldsAt: (storedPath: ActorIdPath) => readonly string[];
+  /** Those that have got the defaults of a schema. */
+  readonly defaultsAt: (storedPath: ActorIdPath) => readonly string[];
   /** Sets the timers, and takes the first step. */
   start(): StepTransaction;
 }
@@ -118,6 +120,7 @@ interface RestorePlan {
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
   readonly addedFields?: readonly string[];
+  defaults?: readonly string[];
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
@@ -139,6 +142,7 @@ class Restoration implements RestoreResult {
   readonly gainedStarts: ReadonlyMap<string, number>;
   readonly migrationsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.migrations ?? [];
   readonly addedFieldsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.addedFields ?? [];
+  readonly defaultsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.defaults ?? [];
   readonly #record: ActorRecord;
   readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -191,7 +195,7 @@ class Restoration implements RestoreResult {
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks || from < to)
       for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
-    if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan.path);
+    if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
     if (this.#unconverted) throw new UnconvertedError(this.#unconverted);
   }
@@ -215,10 +219,11 @@ class Restoration implements RestoreResult {
     for (const field of fields) this.added.push(`the context field "${field}"`);
   }
 
-  #fitSchema({ _snapshot: snapshot, _parent }: InternalActor, path: ActorIdPath): void {
+  #fitSchema({ _snapshot: snapshot, _parent }: InternalActor, plan: RestorePlan): void {
     if (!isMachineSnapshot(snapshot) || (snapshot.status !== 'active' && _parent)) return;
-    const stored = () => this.#links.linked(this.#copiers.get(keyOf(path))?.('context'));
+    const stored = () => this.#links.linked(this.#copiers.get(keyOf(plan.path))?.('context'));
     const { added = [], doubt } = fitSchema(snapshot, stored);
+    plan.defaults = added;
     this.#addFields(added);
     if (doubt) this.schemaDoubts.push(doubt);
   }

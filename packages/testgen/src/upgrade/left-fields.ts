@@ -56,7 +56,7 @@ export function leftFieldsOf(
     const former = fieldsOf(before).sample ?? {};
     const formerFields = fieldPathsOf(former);
     const added = restored.addedFieldsAt(path);
-    const unfilled = withoutPaths(context, added);
+    const unfilled = withoutPaths(context, [...added, ...restored.defaultsAt(path)]);
     const original = new StorageDecoder(true).value(stored.context, path);
     // A generated input may leave a field undefined. Only a conversion needs its value.
     const filled = migrations.some(convertsContext)
