@@ -1,44 +1,67 @@
 /** @module-tag slow */
 
 import { describe, expect, test } from 'vitest';
-import { createMachine } from 'xstate';
+import { assign, createMachine } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
 import { deployments, STORES } from './deployments.ts';
 
-const machine = createMachine({ id: 'order', context: { price: 5 } });
-const toCents = { context: ({ price }: { price: number }) => ({ price: 100 * price }) };
-const V2 = { version: 2, migrate: { 1: toCents } };
+const machine = createMachine({
+  id: 'order',
+  context: { price: 5 },
+  on: {
+    LOOK: { actions: () => {} },
+    GIVE: { actions: sendToEntity('order', 'other', { type: 'ADD', price: 5 }) },
+    ADD: { actions: assign({ price: ({ context, event }) => context.price + event.price }) },
+  },
+});
+const inCents = <T extends { price: number }>(old: T) => ({ ...old, price: 100 * old.price });
+const V2 = { version: 2, migrate: { 1: { context: inCents, events: { ADD: inCents } } } };
+const MISSING = 'migrate has no entry for version 1';
 
 describe.each(STORES)('on the %s store', (kind) => {
   async function site() {
-    const { deploy } = await deployments(kind);
-    await (await deploy(machine)).get('idle').create();
+    const { deploy, logs } = await deployments(kind);
+    const first = await deploy(machine);
+    await first.get('idle').create();
     const priceWith = async (options: object) =>
-      (await (await deploy(machine, options)).get('idle').getSnapshot())?.context.price;
-    return { deploy, priceWith };
+      (await (await deploy(machine, options)).get('idle').send({ type: 'LOOK' })).context.price;
+    return { first, deploy, logs, priceWith };
   }
 
-  test('a host does not start without a migration that an entity still needs', async () => {
+  test('an entity waits for a migration that has been removed', async () => {
     const { deploy, priceWith } = await site();
     await deploy(machine, V2);
-    for (const options of [{ version: 2 }, { version: 3, migrate: { 2: {} } }])
-      await expect(deploy(machine, options)).rejects.toMatchObject({
-        code: 'MIGRATION_INVALID',
-        message: expect.stringContaining('no entry for version 1'),
-      });
-    expect(await priceWith(V2)).toBe(500);
+    await expect(priceWith({ version: 2 })).rejects.toThrow(MISSING);
+    await expect(priceWith({ version: 3, migrate: { 2: {} } })).rejects.toThrow(MISSING);
+    expect(await priceWith({ ...V2, version: 3 })).toBe(500);
   });
 
-  test('the entry may go after migrateAll', async () => {
-    const { deploy, priceWith } = await site();
+  test('the entry may go after migrateAll, but a message then waits for it', async () => {
+    const { first, deploy, priceWith } = await site();
+    await first.get('idle').send({ type: 'GIVE' });
+    await expect.poll(async () => (await first.summary()).deadLetters.count).toBe(1);
     await (await deploy(machine, V2)).migrateAll();
     expect(await priceWith({ version: 2 })).toBe(500);
+    const orders = await deploy(machine, { version: 2 });
+    await orders.get('other').create();
+    for await (const { key } of orders.keptMessages.list()) await orders.keptMessages.resend(key);
+    const repaired = await deploy(machine, V2);
+    const price = async () => (await repaired.get('other').getSnapshot())?.context.price;
+    await expect.poll(price, { timeout: 20_000 }).toBe(505);
   });
 
-  test('a rollback, an emptied entry and a version that never had one need none', async () => {
+  test('a rollback and an emptied entry need none', async () => {
     const { deploy, priceWith } = await site();
     await deploy(machine, V2);
     expect(await priceWith({})).toBe(5);
-    expect(await priceWith({ version: 2, migrate: { 1: {} } })).toBe(5);
+    await deploy(machine, { version: 2, migrate: { 1: {} } });
     expect(await priceWith({ version: 3 })).toBe(5);
+  });
+
+  test('a release that has run without the entry may return', async () => {
+    const { deploy, priceWith } = await site();
+    await deploy(machine, { version: 2 });
+    await deploy(machine, V2);
+    expect(await priceWith({ version: 2 })).toBe(5);
   });
 });

@@ -20,7 +20,7 @@ export interface KindRows {
 }
 
 /** All methods but `list` may take longer the more rows there are, so they have no time limit here. */
-export function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable {
+function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable {
   const { search, ordered, groups, failed, troubleSigns, isInByteOrder = false } = opened;
   const fail = (error: unknown) => Promise.reject(storeUnavailableError(error));
   return {

@@ -1,35 +1,35 @@
-import { SynodError } from '@synod/protocol';
-import type { EntityHost, OwnerContext } from '../owner/context.ts';
+import { REMOVED_MIGRATION } from '@synod/statechart/internal/host';
+import type { EntityTable } from '../contract/store.ts';
+import type { EntityHost } from '../owner/context.ts';
 import { ABSENT_ENTITY, stateIfReadable } from '../row/state.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { BatchedTable } from '../table/batched-table.ts';
 import { MIGRATIONS_ROW_ID } from '../values/ids.ts';
 import { KEEP_MS, loadKindRow } from './last-scan.ts';
-import { countedGroups, type QueriedTable, totalOf } from './rows.ts';
 
 // A version needs no entry in `migrate`, so the code alone does not show that an entry has been removed. A row of the
-// kind therefore lists the versions that have had one.
+// kind therefore lists the entries that each version had when it first ran.
 
-/** @throws SynodError `MIGRATION_INVALID` if `migrate` has lost an entry that a stored entity needs. */
-export async function checkMigrationsAreKept({ name, version, migrate, table }: OwnerContext, rows: QueriedTable) {
-  if (version === 1) return;
-  const recorded = stateIfReadable(await table.load(MIGRATIONS_ROW_ID))?.migrations ?? [];
-  const removed = Math.max(0, ...recorded.filter((from) => from < version && !migrate?.[from]));
-  if (removed === 0) return;
-  const groups = await countedGroups(rows, {});
-  const count = totalOf(groups.filter(({ details }) => details && details.version <= removed));
-  if (count > 0)
-    throw new SynodError(
-      'MIGRATION_INVALID',
-      `The option migrate has no entry for version ${removed} any more, but ${count} of the entities "${name}" still need it. Put it back, and call migrateAll() before you remove it. To keep their data as it is, write "${removed}: {}".`,
-    );
+/** The option `migrate`, in which each entry that it has lost refuses the data that needs it. */
+export async function migrationsOf(settings: EntitySettings, table: EntityTable): Promise<EntitySettings['migrate']> {
+  const { version, migrate } = settings;
+  if (version === 1) return migrate;
+  const row = await new BatchedTable(table, settings).load(MIGRATIONS_ROW_ID);
+  const known = stateIfReadable(row)?.migrations?.from.filter((from) => from < version) ?? [];
+  if (known.every((from) => migrate?.[from])) return migrate;
+  return { ...Object.fromEntries(known.map((from) => [from, REMOVED_MIGRATION])), ...migrate };
 }
 
-/** Lists the migrations of a host that has started. Those of later versions stay listed, as after a rollback. */
+/** Lists the new entries of a host that has started, and renews the row. An entry that is empty leaves the list. */
 export async function recordMigrations(host: EntityHost): Promise<void> {
   const { version, migrate = {}, ownership, wallTime } = host.context;
   if (version === 1) return;
   const { content, replace } = await loadKindRow(host, MIGRATIONS_ROW_ID, ownership().shards[0]?.token);
-  const own = Object.entries(migrate).flatMap(([from, entry]) => (Object.keys(entry).length > 0 ? Number(from) : []));
-  const migrations = own.concat(content?.migrations?.filter((from) => from >= version) ?? []);
-  if (content || migrations.length > 0)
-    await replace({ ...ABSENT_ENTITY, expiresAt: wallTime() + KEEP_MS, migrations });
+  const { version: latest = 1, from: known = [] } = content?.migrations ?? {};
+  const gained = Object.keys(migrate)
+    .map(Number)
+    .filter((from) => from >= latest);
+  const from = known.concat(gained).filter((each) => Object.keys(migrate[each] ?? REMOVED_MIGRATION).length > 0);
+  const migrations = { version: Math.max(version, latest), from };
+  await replace({ ...ABSENT_ENTITY, expiresAt: wallTime() + KEEP_MS, migrations });
 }

@@ -5,8 +5,8 @@ import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { EntitiesApi, EntitiesOptions, EntityApi } from '../api/types.ts';
 import { catalogOf } from '../catalog/catalog.ts';
-import { kindRowsOf, queriedTableOf } from '../catalog/kind-rows.ts';
-import { checkMigrationsAreKept, recordMigrations } from '../catalog/needed-migrations.ts';
+import { kindRowsOf } from '../catalog/kind-rows.ts';
+import { migrationsOf, recordMigrations } from '../catalog/needed-migrations.ts';
 import { runningVersionOf } from '../catalog/stranded.ts';
 import { StrandedMonitor } from '../catalog/stranded-monitor.ts';
 import { ChangeFeed } from '../changes/feed.ts';
@@ -87,16 +87,18 @@ async function openInstance(
   const table = await store.open({ system, name, shards, onReset }).catch((error: unknown) => {
     throw isSynodError(error) ? error : storeUnavailableError(error);
   });
+  let migrate: EntitySettings['migrate'];
   try {
     if (settings.historyMs > 0 && !table.history) throw historyUnsupportedError();
     checkSqlActors(settings, table);
+    migrate = await migrationsOf(settings, table);
   } catch (error) {
     await table.close();
     throw error;
   }
   storesOf(system).set(name, store);
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
-  return startInstance({ ...settings, shards: table.shards, leaseMs }, store, table);
+  return startInstance({ ...settings, shards: table.shards, leaseMs, migrate }, store, table);
 }
 
 async function startInstance(
@@ -126,7 +128,6 @@ async function startInstance(
     for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
   };
   const abort = (error: unknown) => stop().then(() => Promise.reject(error));
-  if (settings.isHost) await checkMigrationsAreKept(owner, queriedTableOf(table, opened)).catch(abort);
   const startRole = settings.isHost ? startHostRole : startClientRole;
   const { ownership, send, listen } = await startRole(settings, table, server).catch(abort);
   cleanUps.push(() => ownership.close());

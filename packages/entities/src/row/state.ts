@@ -219,8 +219,8 @@ export interface EntityState {
   readonly kept?: KeptRecord;
   readonly scan?: ScanRecord;
   readonly stranded?: StrandedRecord;
-  /** The versions for which the option `migrate` has had an entry that changes anything. */
-  readonly migrations?: readonly number[];
+  /** The highest version that has run, and the versions `from` which a migration has converted anything. */
+  readonly migrations?: { readonly version: number; readonly from: readonly number[] };
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }
