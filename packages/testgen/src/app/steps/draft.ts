@@ -160,11 +160,14 @@ export class AppDraft {
       return;
     }
     const [name, ...id] = to.name.split('/');
-    const report = (type: string, code: string) =>
+    const report = (type: string, code: string) => {
+      // A message that has created its receiver becomes a dead letter.
+      if (creates && status && !isOptional) return;
       this.#post({ from, to: from, event: { type, name, id: id.join('/'), event, code } as EventObject });
+    };
     if (status !== 'active') return report('entity.undelivered', status ? 'ENTITY_DONE' : 'ENTITY_NOT_FOUND');
     if (this.#attempt(to, input)) return report('entity.undelivered', 'EVENT_REFUSED');
-    if (isOptional || creates || !from.machine.events.includes('entity.notTaken')) return;
+    if (isOptional || !from.machine.events.includes('entity.notTaken')) return;
     if (!to.hasTaken(this.members.at(-1)?.result as PureStepResult)) report('entity.notTaken', 'EVENT_NOT_TAKEN');
   }
 
