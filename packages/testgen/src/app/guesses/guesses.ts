@@ -16,7 +16,7 @@ import { emptyTextIn } from './empty-texts.ts';
 import { guessOfFirstEvent } from './first-events.ts';
 import { doubtfulValuesOf, guessOfValue, undescribedStepsOf } from './invented-values.ts';
 import { guessOfStandIn } from './package-stand-ins.ts';
-import { refusalIn, unknownKeyIn } from './refusals.ts';
+import { keyOfUnsetFieldIn, refusalIn, unknownKeyIn } from './refusals.ts';
 import { replacementIn } from './replacements.ts';
 import { guessOfRequest } from './requests.ts';
 import { examineError, type RunError } from './run-error.ts';
@@ -50,6 +50,7 @@ function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefi
     replacementIn(error, 'last') ??
     unknownKeyIn(error) ??
     replacementIn(error, 'earlier') ??
+    keyOfUnsetFieldIn(error) ??
     refusalIn(error) ??
     unfitValueIn(error) ??
     chosenGuardIn(run) ??

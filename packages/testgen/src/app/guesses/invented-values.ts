@@ -17,7 +17,7 @@ import type { Guess } from '../search/search.ts';
 import { allChoices } from '../steps/choices.ts';
 import { isCertainRejection } from '../steps/failing-actors.ts';
 import { casesKeyOf, inventedPayloadOf, type StepPayload } from '../steps/step-payload.ts';
-import { isListed, isUntyped, keysIn, partAt, partsIn, usesOf } from './parts.ts';
+import { hasKey, isListed, isUntyped, keysIn, partAt, partsIn, usesOf } from './parts.ts';
 import type { RunError } from './run-error.ts';
 
 /** A payload that neither cases nor a schema describe. */
@@ -130,7 +130,7 @@ export function isInvented({ app, run, isDeliberate }: RunError, source: Invente
   // A key can come after its item has gone, as with a double click.
   const earlier = field === 'input' ? [] : run.slice(0, run.findIndex((each) => each.state === state) + 1);
   const mayBeKey = !uses || uses.comparedWith.length > 0;
-  if (mayBeKey && earlier.some((each) => keysIn(each.state).has(value))) return false;
+  if (mayBeKey && earlier.some((each) => hasKey(app, each.state, type, part))) return false;
   // Another text would only cut the tie between a new item and the later step that names it.
   const [next, ...later] = run.slice(earlier.length);
   const isNewKey = typeof value === 'string' && next && keysIn(next.state).has(value);

@@ -1,6 +1,8 @@
 // Says what is known about one part of an invented value: its type, and what the machine does with it.
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
+import { EACH } from '../../interpreter/place.ts';
+import { ownOf } from '../../interpreter/value.ts';
 import { heldKeysOf } from '../../payloads/lookup.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../../payloads/types/shape.ts';
 import { namedPartAt, namedPartsOf, type Part } from '../../payloads/vary.ts';
@@ -55,6 +57,33 @@ export const keysIn = memoizeWeak((state: AppState): ReadonlySet<unknown> => {
   const ids = actors.slice(1).map(({ ref }) => ref.id);
   return new Set([...actors.flatMap(({ snapshot }) => [...heldKeysOf(snapshot.context)]), ...ids]);
 });
+
+/** Whether a state has a part's value where an event searches for it, or as any key if the code shows no such place. */
+export function hasKey(app: App, state: AppState, type: string | undefined, part: Part): boolean {
+  if (!keysIn(state).has(part.value)) return false;
+  const { comparedWith } = usesOf(app, type, part);
+  const isIn = (context: unknown) => comparedWith.some((each) => each.resolve([{ context }]).includes(part.value));
+  return !comparedWith.some(isItemOfContext) || actorsIn(state).some(({ snapshot }) => isIn(snapshot.context));
+}
+
+const isItemOfContext = (form: unknown): boolean =>
+  form instanceof Reference && form.path[1] === 'context' && form.path.includes(EACH);
+
+/** Selects the parts of an event that may choose the item of a collection which the event assigns to a field. */
+export function itemKeysOf(app: App, type: string, field: readonly string[], parts: readonly Part[]): readonly Part[] {
+  const reads = app.rootsAndSpawned
+    .flatMap(machineAndDescendants)
+    .flatMap((machine) => functionsOn(machine, type))
+    .filter((each) => each.action === 'xstate.assign' && (each.field ?? field[0]) === field[0])
+    .flatMap((each) => {
+      const { result, reads } = summaryOf(each.fn);
+      const assigned = field.slice(each.field === undefined ? 0 : 1).reduce((value, key) => ownOf(value, key), result);
+      return [...assigned.forms].some(isItemOfContext) ? [...reads.keys()].map(({ name }) => name) : [];
+    });
+  const read = parts.filter(({ path }) => reads.includes(`0.event${path}`) || reads.includes(`1${path}`));
+  const compared = read.filter((part) => usesOf(app, type, part).comparedWith.length > 0);
+  return compared.length > 0 ? compared : read;
+}
 
 /** Says whether an event's guards check the range of a part, and with which parts of the context it is compared. */
 export function usesOf(app: App, type: string | undefined, { path }: Part) {

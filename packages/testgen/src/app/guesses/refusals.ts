@@ -14,7 +14,7 @@ import {
   keepsRoute,
   withKnownKey,
 } from './invented-values.ts';
-import { partsIn, usesOf } from './parts.ts';
+import { itemKeysOf, partsIn, usesOf } from './parts.ts';
 import { errorAtEndOf, failureOf, lastReadOf, quotes, type RunError } from './run-error.ts';
 
 /** How many parts of one value are tested for being the refused one. */
@@ -44,9 +44,21 @@ export function unknownKeyIn(error: RunError): Guess | undefined {
   return key && guessOfValue(source, [key.path], (given, at) => withKnownKey(error.run, key.path, given, at));
 }
 
+/** Finds a part with which a step has looked in vain for the item of the unset field that code has then read. */
+export function keyOfUnsetFieldIn(error: RunError): Guess | undefined {
+  const field = error.read?.unsetField;
+  if (!field) return undefined;
+  for (const source of doubtfulValuesOf(error)) {
+    const [key] = source.type === undefined ? [] : itemKeysOf(error.app, source.type, field, leavesOf(error, source));
+    if (key) return guessOfValue(source, [key.path], (given, at) => withKnownKey(error.run, key.path, given, at));
+  }
+  return undefined;
+}
+
 /** Whether the throwing code has just looked something up with a part, or has searched an empty collection for it. */
 function findsNothing({ app, message, read }: RunError, { type, state }: InventedSource, part: Part): boolean {
-  if (read?.unsetField || !/undefined|not found|no actor/i.test(message)) return false;
+  const isAbsent = /undefined|not found|no actor/i.test(message) || (!read?.isPayload && /of null/.test(message));
+  if (read?.unsetField || !isAbsent) return false;
   if (read?.isPayload && read.value != null && read.value === part.value) return true;
   const args = contextsOf(state).map((context) => [{ context }]);
   return usesOf(app, type, part).comparedWith.some((other) =>
