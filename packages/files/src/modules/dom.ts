@@ -70,9 +70,14 @@ export function removeEmptyLocalStorage(): void {
   if (isEmpty) Reflect.deleteProperty(globalThis, 'localStorage');
 }
 
+/** What XState passes to a function. A global of such a name would only hide that the function has not taken it. */
+const ARGUMENTS = ['event', 'context', 'input', 'params', 'spawn', 'enqueue'];
+
 /** Returns the global whose absence caused an error. */
-export const missingGlobalOf = (error: unknown): string | undefined =>
-  /([\w$]+) is not defined/.exec(describeError(error))?.[1];
+export function missingGlobalOf(error: unknown): string | undefined {
+  const name = /([\w$]+) is not defined/.exec(describeError(error))?.[1];
+  return name && ARGUMENTS.includes(name) ? undefined : name;
+}
 
 /** Whether the project's DOM is not installed yet, and may have the global whose absence caused an error. */
 export function mayNeedDom(file: string, error: unknown): boolean {
