@@ -83,7 +83,7 @@ export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { describeStimulus } from './play/play.ts';
 export { differsOnlyInComments } from './previous/file.ts';
-export { NO_ERRORS } from './properties/errors.ts';
+export { MACHINE_ERRORS, NO_ERRORS } from './properties/errors.ts';
 export { describePropertyExplanation, stateBefore } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export { casesOf } from './protocols/cases.ts';

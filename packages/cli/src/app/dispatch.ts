@@ -47,7 +47,10 @@ export async function runIfMachine(reference: string, command: Command, output: 
   else refuseFlags(command, NO_MACHINE, (name) => MACHINE_ONLY.includes(name) || (name === 'draws' && isSim));
   if (!isApp) return false;
   const { runAppCheck } = await import('./run.ts');
-  process.exitCode = await runAppCheck(reference, command.name(), command.opts(), output);
+  const { endWithGap } = await import('../limits.ts');
+  process.exitCode = await runAppCheck(reference, command.name(), command.opts(), output).catch((error) =>
+    endWithGap(error, output),
+  );
   return true;
 }
 

@@ -99,6 +99,8 @@ export function addPropertyCommand(program: Command): void {
     .addHelpText('after', verdictHelp('a property is violated, or --strict fails'))
     .action(async (machine: string, options: PropertyCommandOptions) => {
       const { runProperty } = await import('../property/run.ts');
-      process.exitCode = await runProperty(machine, options, new Output(options.json === true));
+      const { endWithGap } = await import('../limits.ts');
+      const output = new Output(options.json === true);
+      process.exitCode = await runProperty(machine, options, output).catch((error) => endWithGap(error, output));
     });
 }

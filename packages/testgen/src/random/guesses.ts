@@ -1,5 +1,6 @@
 // Applies the analysis of guesses in `synod check` to the runs of `synod property` and `synod generate`.
 
+import { missingGlobalOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { pathOf, unlessThrown } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
@@ -82,6 +83,8 @@ function sendsRaisedEvent({ machine, options }: App, step: Stimulus): step is St
 export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }: ViolatingRun): RunGuess | undefined {
   const app = ['loop', 'real', 'roundTrip'].includes(broken.kind) ? undefined : appOf(settings);
   if (!app) return undefined;
+  const global = broken.kind === 'error' && missingGlobalOf(broken.message);
+  if (global) return { text: `no global ${global}; define it with --dom or --setup`, mayBlock: true };
   const stimuli = steps.map(stimulusOfStep);
   const guess = unlessThrown(() =>
     guessInRun(app, followInApp(app, { input, stimuli }), broken.kind === 'error' ? 'error' : broken),
