@@ -44,7 +44,10 @@ const describeAssumptions = (result: AppResult, isFull = false): readonly string
     : summariseAssumptions(result.assumptions);
 
 const describeGapsWithAdvice = (report: AppReport): readonly string[] => [
-  ...describeGaps(report),
+  ...report.gaps.flatMap((gap) => {
+    const { file, line } = report.namedGaps?.find(({ text }) => text === gap) ?? {};
+    return forTerminal([gap, ...(file === undefined ? [] : [`  at ${file}:${line}`])]);
+  }),
   ...forTerminal(adviceOnGaps(report)),
 ];
 

@@ -118,7 +118,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly #escapeQuestion = new RepeatedQuestion();
   readonly #escapes: SkippedChange[] = [];
   readonly skippedChanges: SkippedChange[] = [];
-  readonly #skippedSenders = new Set<string>();
+  readonly #skippedSenders = new Map<string, Callable>();
   readonly opaqueObjects: OpaqueObjects | undefined;
   readonly #pure: PureMachine;
   readonly #keys: StateKeys;
@@ -176,7 +176,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       runsAction: (action, args = []) => {
         const sending = sendingOf(action, args, this.machine);
         if (sending === 'sends') this.#skippedSends++;
-        if (sending === 'sends' || sending === 'passes') this.#skippedSenders.add(actionTitle(action.name));
+        if (sending === 'sends' || sending === 'passes') this.#skippedSenders.set(actionTitle(action.name), action);
         if (sending === 'runs') this.actionsRun.add(internFunction(action));
         else this.#noteAction(action, args);
         return sending === 'runs';
@@ -238,15 +238,17 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     return this.namedGaps.map(({ text }) => text);
   }
 
-  /** The same gaps, with their names for `assume`. */
-  get namedGaps(): readonly { readonly name: string; readonly text: string }[] {
-    const senders = [...this.#skippedSenders].map((name) => ({
+  /** The same gaps, with their names for `assume`, and the skipped code. */
+  get namedGaps(): readonly { readonly name: string; readonly text: string; readonly code?: Callable }[] {
+    const senders = [...this.#skippedSenders].map(([name, code]) => ({
       name: `action:${name}`,
+      code,
       text: `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
     }));
     const ofData = this.#decidingChanges.filter(({ isLive }) => !isLive);
-    const changes = ofData.map(({ name, field }) => ({
+    const changes = ofData.map(({ name, field, code }) => ({
       name: `change:context.${field}`,
+      code,
       text: `The ${name} changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
     }));
     const variables = outerStateOf(this.options.original ?? this.machine).map((name) => ({

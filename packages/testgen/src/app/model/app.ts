@@ -62,7 +62,7 @@ export class App {
   readonly undecided = new Map<string, string>();
   /** The names of the gaps that the cases can accept, by their texts. */
   readonly gapNames = new Map<string, string>();
-  /** Where the findings without a run are, by their names. */
+  /** Where the gaps and the findings without a run are, by their names. */
   readonly findingPlaces = new Map<string, AssumedPlace | SourceLine | { machine: AnyStateMachine; ref: string }>();
   /** The actors whose events are assumed, by the keys of `senders.ts`. With any, the verdict cannot be `holds`. */
   readonly senders = new Set<string>();

@@ -1,16 +1,19 @@
 // Turns the gaps that `assume` of the cases names into assumptions.
 import { stringLiteral } from '@synod/protocol/internal/values';
 import type { App } from '../model/app.ts';
+import type { AssumedPlace } from '../model/assumptions.ts';
 import type { AppResult } from '../model/result.ts';
 
 /** A part that a search has left out. Without a name, it cannot be accepted. */
 export interface Gap {
   readonly name?: string | undefined;
   readonly text: string;
+  readonly place?: AssumedPlace | undefined;
 }
 
 /** Records the accepted gaps as assumptions, and returns the others. A search that saw nothing accepts none. */
 export function acceptGaps(app: App, all: readonly Gap[]): Pick<AppResult, 'gaps' | 'namedGaps' | 'accepted'> {
+  for (const { name, place } of all) if (name && place) app.findingPlaces.set(name, place);
   const named = whyNoGapIsAccepted(app) ? [] : all.flatMap(({ name, text }) => (name ? { name, text } : []));
   const accepted = named.filter(({ name }) => app.assumes(name));
   for (const { name } of accepted) app.assumptions.add('code', 'Gaps that the cases accept', name);

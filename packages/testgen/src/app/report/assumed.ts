@@ -9,7 +9,7 @@ import { DEFAULT_RUN_LENGTH } from '../search/random-runs.ts';
 import { allChoices } from '../steps/choices.ts';
 import { runningFunctionsOf } from '../steps/effects.ts';
 import { inventedPayloadOf, titleOfActor } from '../steps/step-payload.ts';
-import { usedNamesOf } from './chart-defects.ts';
+import { missingNamesOf } from './chart-defects.ts';
 
 export const SKIPPED = {
   actions: 'Custom actions that were not run',
@@ -67,8 +67,10 @@ function noteValues(app: App): void {
 function noteCode(app: App): void {
   const { coverage, assumptions } = app;
   const skipped = [...app.members.values()].flatMap(({ actionsSkipped }) => [...actionsSkipped.values()]);
+  const missing = app.machines.flatMap((machine) => missingNamesOf(app, machine, 'action'));
   for (const name of [...coverage.skippedActions].sort()) {
     const actions = skipped.filter((action) => actionTitle(action.name) === name);
+    if (actions.length === 0 && missing.includes(name)) continue;
     for (const action of actions.length > 0 ? actions : [undefined])
       assumptions.add('code', SKIPPED.actions, name, action);
   }
@@ -99,9 +101,9 @@ function noteBounds({ options, limits, coverage, assumptions, relevance, time }:
 
 function noteMissingImplementations(app: App): void {
   for (const machine of new Set(app.roots.flatMap(machineAndDescendants)))
-    for (const kind of ['actor', 'guard'] as const) {
-      const missing = [...usedNamesOf(app, machine, kind)].filter((name) => !machine.implementations[`${kind}s`][name]);
-      const text = `The check assumes that the app provides these ${kind}s later: ${missing.sort().join(', ')}.`;
+    for (const kind of ['action', 'actor', 'guard'] as const) {
+      const missing = missingNamesOf(app, machine, kind);
+      const text = `The check assumes that the app provides these ${kind}s later: ${missing.join(', ')}.`;
       if (missing.length > 0) app.assumptions.add('code', text);
     }
 }

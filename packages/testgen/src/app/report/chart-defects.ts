@@ -24,6 +24,7 @@ import type { AppFinding } from '../model/result.ts';
 import { isWithin, mayExit, transitionsOf } from '../model/waiting-states.ts';
 import { followSteps, stepsOf } from '../search/confirm.ts';
 import { payloadOfStep } from '../steps/step-payload.ts';
+import type { Gap } from './accepted-gaps.ts';
 import { findingOf } from './findings.ts';
 
 export function chartDefectsOf(app: App): readonly AppFinding[] {
@@ -149,8 +150,19 @@ function differsInsideWord(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase() || (isMisspelling(one, other) && outline(one) === outline(other));
 }
 
+/** Whether one name is the other with one or two further letters, as in a plural. */
+function differsInEnding(one: string, other: string): boolean {
+  const stemsOf = (name: string) => [/[a-z]$/, /[a-z]{2}$/].map((ending) => name.replace(ending, ''));
+  return stemsOf(one).includes(other) || stemsOf(other).includes(one);
+}
+
+const actionNamesOf = (state: AnyStateNode): readonly unknown[] =>
+  [...state.entry, ...state.exit, ...transitionsOf(state).flatMap(({ actions }) => actions)].map((action) =>
+    typeof action === 'object' ? asRecord(action).type : action,
+  );
+
 /** Lists the names that a machine uses. Those of spawned actors come from the runs. */
-export function usedNamesOf(
+function usedNamesOf(
   { coverage }: App,
   machine: AnyStateMachine,
   kind: 'action' | 'actor' | 'guard',
@@ -162,14 +174,28 @@ export function usedNamesOf(
   const names: readonly unknown[] =
     kind === 'actor'
       ? [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src)
-      : stateNodesOf(machine.root)
-          .flatMap((state) => [
-            ...state.entry,
-            ...state.exit,
-            ...transitionsOf(state).flatMap(({ actions }) => actions),
-          ])
-          .map((action) => (typeof action === 'object' ? asRecord(action).type : action));
+      : stateNodesOf(machine.root).flatMap(actionNamesOf);
   return new Set(names.filter((name): name is string => typeof name === 'string' && !name.startsWith('xstate.')));
+}
+
+export const missingNamesOf: (...args: Parameters<typeof usedNamesOf>) => readonly string[] = (app, machine, kind) =>
+  [...usedNamesOf(app, machine, kind)].filter((name) => !machine.implementations[`${kind}s`][name]).sort();
+
+/**
+ * Lists the missing actions that may be misspelt, apart from the certain `defects`. A missing actor or guard is no gap,
+ * because the search gives it each result.
+ */
+export function* gapsOfMissingActions(app: App, defects: readonly AppFinding[]): Generator<Gap> {
+  for (const machine of app.machines)
+    for (const action of missingNamesOf(app, machine, 'action')) {
+      const name = findingName('missing', action);
+      const given = Object.keys(machine.implementations.actions);
+      const meant = given.find((each) => differsInsideWord(action, each) || differsInEnding(action, each));
+      if (!meant || defects.some((each) => each.name === name)) continue;
+      const state = stateNodesOf(machine.root).find((each) => actionNamesOf(each).includes(action));
+      const text = `The action "${action}" has no implementation, but "${meant}" has one; correct the name, or provide the action.`;
+      yield { name, text, place: state && { state, keys: [] } };
+    }
 }
 
 /**
@@ -180,7 +206,7 @@ function misspeltNamesIn(app: App, machine: AnyStateMachine): readonly AppFindin
   return (['action', 'actor', 'guard'] as const).flatMap((kind) => {
     const given = machine.implementations[`${kind}s`];
     const used = usedNamesOf(app, machine, kind);
-    const missing = [...used].filter((name) => !given[name]).sort();
+    const missing = missingNamesOf(app, machine, kind);
     if (missing.length === 0) return [];
     // Code can name an implementation too, as in `spawn('load')` or `check('isOk')`.
     const quoted = functionsOf(machine).flatMap(({ fn }) => String(fn).split(/['"`]/));

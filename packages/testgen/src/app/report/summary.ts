@@ -1,6 +1,7 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { stringLiteral } from '@synod/protocol/internal/values';
 import { describeError, withPatchedGlobals } from '@synod/statechart/internal';
+import { stateNodesOf } from '../../code/machine-parts.ts';
 import { NO_ERRORS } from '../../properties/errors.ts';
 import type { MachineViolation } from '../../properties/property.ts';
 import { distinctByValue } from '../../values/identity.ts';
@@ -26,7 +27,7 @@ import { warningsOfEffects } from '../steps/effects.ts';
 import { startsOf } from '../steps/transition.ts';
 import { acceptGaps, type Gap } from './accepted-gaps.ts';
 import { noteAssumptions, SKIPPED } from './assumed.ts';
-import { chartDefectsOf, misspeltActorIn } from './chart-defects.ts';
+import { chartDefectsOf, gapsOfMissingActions, misspeltActorIn } from './chart-defects.ts';
 import { gapOfClosedGuards } from './closed-guards.ts';
 import { findingOf, withFindings } from './findings.ts';
 import { withPackageNote } from './package-errors.ts';
@@ -109,7 +110,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   const hasSenders = app.senders.size > 0 || !!repeated?.senders.size;
   const success = endsEarly || hasSenders || extent?.isComplete === false ? 'passed' : 'holds';
   const found: Gap[] = [...app.gaps].map((text) => ({ name: app.gapNames.get(text), text }));
-  found.push(...gapsOf(app, extent), ...gapsOfDelays(app));
+  found.push(...gapsOf(app, extent), ...gapsOfDelays(app), ...gapsOfMissingActions(app, defects));
   const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app);
   if (closed) found.push(closed);
   const { gaps: general, accepted: acceptedGaps, ...gapNames } = acceptGaps(app, found);
@@ -247,11 +248,17 @@ function doubtsOf(app: App, guessed: readonly Suspect[], distinct: readonly Susp
   });
 }
 
-function* gapsOfDelays({ coverage, options }: App): Generator<Gap> {
+function* gapsOfDelays({ coverage, options, machines }: App): Generator<Gap> {
+  const placeOf = (type: string) => {
+    const timed = machines.flatMap(({ root }) => stateNodesOf(root)).flatMap(({ after }) => after);
+    const found = timed.find(({ eventType }) => eventType === type);
+    return found && { state: found.source, keys: ['after', String(found.delay)] };
+  };
   for (const [type, longestMs] of options.deploy ? [] : coverage.longestDelays)
     if (longestMs > MAX_TIMEOUT_MS)
       yield {
         name: findingName('delay', type.replace(/^xstate\.after\./, '')),
+        place: placeOf(type),
         text: `A delay of ${longestMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`,
       };
 }
@@ -278,7 +285,7 @@ function* gapsOf(app: App, extent?: Extent): Generator<Gap> {
       text: 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.',
     };
   const ofMembers = [...members.values()].flatMap(({ namedGaps, callers }) => [
-    ...namedGaps,
+    ...namedGaps.map(({ code, ...gap }) => ({ ...gap, place: code })),
     ...(callers?.gaps ?? []).map((text) => ({ name: 'callers', text })),
   ]);
   yield* distinctByValue(ofMembers, ({ text }) => text);
