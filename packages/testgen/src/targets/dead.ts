@@ -92,7 +92,7 @@ function winnerOver({ transition, source }: IndexedTransition): string | undefin
     (each) => each === transition || (isRival(each, transition) && each.guard === undefined),
   );
   if (unguarded !== transition)
-    return `an earlier candidate without a guard ${transition.kind === 'always' ? 'is always taken' : `always takes ${triggerTitle(transition)}`} in ${relativeStateName(source)}`;
+    return `an earlier candidate without a guard is always taken in ${relativeStateName(source)}`;
   return undefined;
 }
 
