@@ -274,7 +274,8 @@ describe('built-in checks', () => {
   });
 
   it('names the custom actions that it did not run', async () => {
-    const { bounds } = await checkMachine(chart({ a: { on: { GO: { actions: 'beep' } } } }));
+    const machine = chart({ a: { on: { GO: { actions: 'beep' } } } });
+    const { bounds } = await checkMachine(machine.provide({ actions: { beep: () => void fetch('/beep') } }));
     expect(bounds).toContain('Custom actions that were not run: beep.');
   });
 
