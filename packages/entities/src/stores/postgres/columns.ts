@@ -101,26 +101,30 @@ export const encodedRecordsSql = (json: string, bytes: string): string => `
       unnest(string_to_array(convert_from(substr(${bytes}, (${json}->>'texts')::integer), 'UTF8'), chr(${RECORD_SEPARATOR.charCodeAt(0)})))
     ) columns (id, sequence, at, start, size, record)`;
 
-type DetailsJson = [
+/** The server pays for each key and each nested value, so it sends flat lists. */
+const SUMMARY_COLUMNS = `id, status, states, ${DETAIL_COLUMNS}`;
+
+export const SUMMARY_JSON = `json_build_array(${SUMMARY_COLUMNS})`;
+
+/** A row without a `version` has no details. */
+export type SummaryJson = readonly [
+  id: string,
+  status: EntityStatus | null,
+  states: string[],
   updatedAt: number,
   enteredAt: number[],
-  version: number,
+  version: number | null,
   error: string | null,
   fields: EntityDetails['fields'],
   createdAt: number | null,
   failure: CallFailure | null,
   timerAt: number | null,
+  ...further: unknown[],
 ];
 
-const DETAILS_JSON = `CASE WHEN version IS NOT NULL THEN json_build_array(${DETAIL_COLUMNS}) END`;
-
-export const SUMMARY_JSON = `json_build_object('id', id, 'status', status, 'states', states, 'details', ${DETAILS_JSON})`;
-
-export type SummaryJson = Omit<EntitySummary, 'details'> & { readonly details: DetailsJson | null };
-
-export function decodeSummary({ id, status, states, details }: SummaryJson): EntitySummary {
-  if (!details) return { id, status, states };
-  const [updatedAt, enteredAt, version, error, fields, createdAt, failure, timerAt] = details;
+export function decodeSummary(json: SummaryJson): EntitySummary {
+  const [id, status, states, updatedAt, enteredAt, version, error, fields, createdAt, failure, timerAt] = json;
+  if (version === null) return { id, status, states };
   const optional = {
     ...(createdAt !== null && { createdAt }),
     ...(failure && { failure }),
@@ -129,28 +133,18 @@ export function decodeSummary({ id, status, states, details }: SummaryJson): Ent
   return { id, status, states, details: { updatedAt, enteredAt, version, error, fields, ...optional } };
 }
 
-export const ROW_JSON = `json_build_array(id, shard, revision, status, states, wake_at, encode(data, 'base64'), ${DETAILS_JSON})`;
+/** The data bypasses the JSON functions, which would search it for escapes. Base64 would have line breaks. */
+export const ROW_JSON = `concat('[', json_build_array(${SUMMARY_COLUMNS}, shard, revision, wake_at),
+  ',"', encode(data, 'hex'), '"]')`;
 
-export type RowJson = [
-  string,
-  number,
-  number,
-  EntityStatus | null,
-  string[],
-  number | null,
-  string,
-  DetailsJson | null,
-];
+export type RowJson = [columns: SummaryJson, data: string];
 
-export const decodeRow = ([id, shard, revision, status, states, wakeAt, data, details]: RowJson): EntityRow =>
-  Object.assign(decodeSummary({ id, status, states, details }), {
-    shard,
-    revision,
-    wakeAt,
-    data: Buffer.from(data, 'base64'),
-  });
+export function decodeRow([columns, data]: RowJson): EntityRow {
+  const [shard, revision, wakeAt] = columns.slice(-3) as [number, number, number | null];
+  return Object.assign(decodeSummary(columns), { shard, revision, wakeAt, data: Buffer.from(data, 'hex') });
+}
 
-/** Reads a record `r`. */
+/** Reads a record `r`. A dump also gets this form from the routines of earlier releases. */
 export const RECORD_JSON = `json_build_array(r.id, r.sequence, r.at, r.record::text, encode(r.data, 'base64'))`;
 
 export type RecordJson = [string, number, number, string, string];

@@ -15,7 +15,7 @@ const PAGE = 2_000;
 /** `length` reads no large value, so a page finds its end cheaply. */
 async function* rowsOf(query: PostgresQuery, entities: string, set: number): AsyncGenerator<StorePart> {
   for (let after: string | undefined, limit = PAGE; ;) {
-    const rows = await query<RowJson>(
+    const page = await query<RowJson>(
       `SELECT ${ROW_JSON} FROM (
         SELECT *, sum(size) OVER (ORDER BY id ROWS UNBOUNDED PRECEDING) - size AS start FROM (
           SELECT *, length(data) + octet_length(concat(id, states, error, fields)) AS size
@@ -25,10 +25,11 @@ async function* rowsOf(query: PostgresQuery, entities: string, set: number): Asy
       successor(after),
       limit,
     );
-    if (rows.length === 0) return;
-    after = rows.at(-1)?.[0];
+    if (page.length === 0) return;
+    const rows = page.map(decodeRow);
+    after = rows.at(-1)?.id;
     limit = Math.min(PAGE, 2 * rows.length);
-    yield { type: 'rows', rows: rows.map(decodeRow) };
+    yield { type: 'rows', rows };
   }
 }
 

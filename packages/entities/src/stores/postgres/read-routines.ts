@@ -29,7 +29,7 @@ BEGIN
   IF NOT FOUND OR epoch <> ${epochOf(schema)} THEN RETURN; END IF;
   RETURN QUERY SELECT CASE WHEN sum(length(data)) OVER (ROWS UNBOUNDED PRECEDING) - length(data) < max_bytes
       THEN ${ROW_JSON}
-      ELSE to_json(id) END::text
+      ELSE to_json(id)::text END
     FROM unnest(ids) wanted, LATERAL (SELECT * FROM ${schema}.entities WHERE set_id = the_set AND id = wanted LIMIT 1) e;
   GET DIAGNOSTICS found_rows = ROW_COUNT;
   IF found_rows < cardinality(ids) AND shards <> '{}' THEN

@@ -81,12 +81,12 @@ async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promis
       `SELECT ${SUMMARY_JSON}::text FROM ${schema}.entities
         WHERE set_id = ${set.id} AND id >= ${sqlText(from)} ORDER BY id LIMIT ${size}`,
     );
-    const listed = rows.filter(({ status }) => status !== null);
+    const listed = rows.filter(([, status]) => status !== null);
     if (listed.length >= limit || rows.length < size) return listed.slice(0, limit);
   }
   return set.read(
     `SELECT summary FROM unnest('{active,done,parked}'::text[]) status,
-      ${schema}.entity_list($1, NULL, status, $2, $3) summary ORDER BY summary::json->>'id' COLLATE "C" LIMIT $3`,
+      ${schema}.entity_list($1, NULL, status, $2, $3) summary ORDER BY (summary::json->>0) COLLATE "C" LIMIT $3`,
     set.id,
     from,
     limit,
