@@ -13,8 +13,9 @@ export interface SqlTransaction {
   /** Calls the app's function once, with a client in the transaction. */
   run(work: (client: unknown) => unknown): Promise<unknown>;
   /**
-   * Commits the app's statements and `write` together, if the conditions of `write` hold. It has no history.
-   * Otherwise it rejects. A call that rejects may still take effect, while those conditions hold.
+   * Commits the app's statements and `write` together, if the conditions of `write` hold. Otherwise it rejects.
+   * The write changes an existing row, and has no history.
+   * A call that rejects may still take effect, while those conditions hold.
    * It must limit its own wait.
    */
   commit(write: EntityWrite): Promise<void>;

@@ -7,10 +7,10 @@ import { INBOX_ROUTINES } from './inbox-schema.ts';
 import { MIGRATIONS } from './migrations.ts';
 import { READ_ROUTINES } from './read-routines.ts';
 import { type Layout, migrationSql } from './schema-change.ts';
-import { createSingleUpdate } from './single-update.ts';
+import { createSingleUpdate, createStagedCommit } from './single-update.ts';
 import { WRITE_ROUTINES } from './write-routines.ts';
 
-const ROUTINES = [...WRITE_ROUTINES, createSingleUpdate, ...READ_ROUTINES, ...INBOX_ROUTINES];
+const ROUTINES = [...WRITE_ROUTINES, createSingleUpdate, createStagedCommit, ...READ_ROUTINES, ...INBOX_ROUTINES];
 
 export const STORE_LAYOUT: Layout = {
   sqlName: 'postgresSchema',

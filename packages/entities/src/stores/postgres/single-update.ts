@@ -1,4 +1,4 @@
-// The commit of one changed row, which is what a host with few requests makes.
+// The commit of one changed row, which is what a host with few requests makes, and each transaction of `fromSql`.
 // Plain parameters save the server a quarter of its time. The checks and locks are those of `entity_write_if`.
 
 import type { EntityWrite } from '../../contract/store.ts';
@@ -30,7 +30,8 @@ const PARAMETERS = {
 
 const NAMES = Object.keys(PARAMETERS);
 const DECLARATIONS = Object.entries(PARAMETERS).map((each) => each.join(' '));
-const NEW_COLUMNS = NAMES.filter((name) => name.startsWith('new_')).map((name) => `${name} AS ${name.slice(4)}`);
+const NEW_NAMES = NAMES.filter((name) => name.startsWith('new_')).map((name) => name.slice(4));
+const NEW_COLUMNS = NEW_NAMES.map((name) => `new_${name} AS ${name}`);
 
 /** A procedure with settings cannot commit, so a function has them. */
 export const createSingleUpdate = (schema: string): string => `
@@ -60,6 +61,20 @@ BEGIN
   result := ${schema}.entity_update_row(${NAMES});
   IF history IS NOT NULL AND result = '[]' THEN PERFORM ${schema}.entity_record(the_set, history, bytes, '[]'); END IF;
   COMMIT;
+END
+$$;`;
+
+/** Makes the write that `sql-transaction.ts` has put into settings. A refused write fails the whole transaction. */
+export const createStagedCommit = (schema: string): string => `
+CREATE OR REPLACE PROCEDURE ${schema}.entity_commit_staged() LANGUAGE plpgsql AS $$
+DECLARE
+  w jsonb := current_setting('synod.write');
+  u ${schema}.entities := jsonb_populate_record(NULL::${schema}.entities, w);
+BEGIN
+  u.data := decode(current_setting('synod.data'), 'base64');
+  IF ${schema}.entity_update_row(u.set_id, (w->>'identity')::uuid, w->>'epoch', u.id, u.shard, (w->>'token')::bigint,
+    ${NEW_NAMES.map((name) => `u.${name}`)}) IS DISTINCT FROM '[]'
+  THEN RAISE serialization_failure USING MESSAGE = 'the entity has changed during the transaction'; END IF;
 END
 $$;`;
 

@@ -108,8 +108,8 @@ export class PostgresSqlTransaction implements SqlTransaction {
     const { id, stored, database } = this.#set;
     const [, begunAt, role] = this.#session as Session;
     const bytes = new JoinedBytes();
-    const rows = [encodeRow(write, bytes)];
-    const json = JSON.stringify({ set: id, identity: stored.identity, epoch: write.epoch ?? stored.epoch, rows });
+    const place = { set_id: id, identity: stored.identity, epoch: write.epoch ?? stored.epoch };
+    const json = JSON.stringify(Object.assign(encodeRow(write, bytes), place));
     // The server gives up before the host does, and a wait for a lock ends first.
     const limits = [0.4, 0.9].map((share) => Math.ceil(share * database.timeoutMs));
     const staged = await this.#query(STAGE, begunAt, json, bytes.all().toString('base64'), ...limits);

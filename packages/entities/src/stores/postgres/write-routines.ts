@@ -183,17 +183,4 @@ BEGIN
 END
 $$;`;
 
-/** Makes the write that `sql-transaction.ts` has put into settings. A refused write fails the whole transaction. */
-const stagedCommit = (schema: string) => `
-CREATE OR REPLACE PROCEDURE ${schema}.entity_commit_staged() LANGUAGE plpgsql AS $$
-DECLARE
-  w jsonb := current_setting('synod.write');
-  the_set integer := w->>'set';
-BEGIN
-  IF NOT ${schema}.entity_is(the_set, (w->>'identity')::uuid, w->>'epoch')
-    OR ${schema}.entity_commit(the_set, w->'rows', decode(current_setting('synod.data'), 'base64')) <> '[]'
-  THEN RAISE serialization_failure USING MESSAGE = 'the entity has changed during the transaction'; END IF;
-END
-$$;`;
-
-export const WRITE_ROUTINES = [open, ownership, commit, history, write, stagedCommit];
+export const WRITE_ROUTINES = [open, ownership, commit, history, write];
