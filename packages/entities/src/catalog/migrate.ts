@@ -22,6 +22,12 @@ function failureOf(error: unknown): Result {
   return 'failed';
 }
 
+/** A query costs as much as many rows, so a page has more rows than may be requested at once. */
+async function* partsOf<Row>(pages: AsyncIterable<readonly Row[]>, size: number): AsyncGenerator<Row[], void> {
+  for await (const page of pages)
+    for (let start = 0; start === 0 || start < page.length; start += size) yield page.slice(start, start + size);
+}
+
 /** Asks the owners to store each entity that has an earlier version, new work, or outdated fields or details. */
 export async function migrateEntities(
   settings: EntitySettings,
@@ -69,7 +75,7 @@ export async function migrateEntities(
     return stored?.revision === row.revision ? undefined : 'migrated';
   }
 
-  for await (const page of pagesOfRows(rows, {}, undefined, requestPageOf(settings))) {
+  for await (const page of partsOf(pagesOfRows(rows, {}), requestPageOf(settings))) {
     signal?.throwIfAborted();
     const results = await Promise.all(page.map((row) => migrateRow(row).catch(failureOf)));
     progress.checked += page.length;
