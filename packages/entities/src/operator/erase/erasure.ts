@@ -75,6 +75,8 @@ class Erasure implements Source {
   /** The versions of the machine in the row and its history, and the earlier names of the fields there. */
   readonly #versions = new Set<number>();
   readonly #formerNames = new Set<string>();
+  /** The rows with the messages of other entities. A row never gets another message, so each is loaded once. */
+  readonly #foreignRows = new Set<string>();
   readonly #kind: EditedKind;
   readonly #id: string;
   readonly #rules: ErasureRules;
@@ -167,9 +169,11 @@ class Erasure implements Source {
   async #keptRows(): Promise<string[]> {
     const ids: string[] = [];
     const note = async ({ id }: { id: string }) => {
+      if (this.#foreignRows.has(id)) return;
       const content = stateIfReadable(await this.table.load(id));
       const { from, message } = (content && (content.kept ?? resentRecordOf(content))) ?? {};
       if (from === this.#id || (message?.name === this.#kind.name && message.id === this.#id)) ids.push(id);
+      else this.#foreignRows.add(id);
     };
     for (const resent of [false, true])
       for await (const page of keptRows(this.table, this.#kind.opened.shards, resent))

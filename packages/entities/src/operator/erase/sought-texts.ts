@@ -38,15 +38,17 @@ function windowAt(text: string, start: number): number {
  * Each is indexed under a window of its characters that few others have, so their number does not slow a search.
  */
 export class SoughtTexts {
+  readonly #added = new Set<string>();
   readonly #forms = new Set<string>();
   readonly #byWindow = new Map<number, Sought[]>();
   #sorted: string[] | undefined;
 
   /** The text must have `MIN_LENGTH` characters. */
   add(text: string, field: string): void {
-    const lower = inLowerCase(text);
-    if (this.#forms.has(lower) && this.#forms.has(inLowerCase(percentEncodedForms(text)[0] ?? lower))) return;
-    for (const form of [text, ...percentEncodedForms(text), ...percentEncodedForms(lower)])
+    // Each record of a history may have the text again.
+    if (this.#added.has(text)) return;
+    this.#added.add(text);
+    for (const form of [text, ...percentEncodedForms(text), ...percentEncodedForms(inLowerCase(text))])
       this.#index(inLowerCase(form), field);
   }
 
