@@ -2,7 +2,7 @@
 import { PassThrough, Readable } from 'node:stream';
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type AnyEventObject, assign, createMachine } from 'xstate';
+import { type AnyEventObject, assign, createMachine, enqueueActions } from 'xstate';
 import {
   type Entities,
   type EntitiesOptions,
@@ -152,6 +152,16 @@ describe('keptMessages', () => {
     const commit = vi.spyOn(tableOf(world), 'commit');
     await world.settle(payers.keptMessages.drop(String(await keys())));
     expect(commit.mock.calls).toMatchObject([[[{ epoch: 'second' }]]]);
+  });
+
+  it('has messages that the erasure of another entity loads only once', async () => {
+    const { world, pay, keys, payers } = await newBank();
+    await pay();
+    const [key = ''] = await keys();
+    await world.settle(payers.get('other').create());
+    const load = vi.spyOn(tableOf(world), 'load');
+    await world.settle(payers.erase('other', { fields: ['reports'] }));
+    expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => id.endsWith(key))).toHaveLength(1);
   });
 
   it('shows the inspector no secrets, and payloads only with the permission for history', async () => {
@@ -350,6 +360,71 @@ describe.each([
     };
     for await (const { balance, reports, kept } of runs([], begin))
       expect([Number(await balance()) + 5 * (await kept()).length, await reports()]).toEqual([5, []]);
+  });
+});
+
+describe('the reports of many rejected messages', () => {
+  const COUNT = 200;
+
+  /** Sends to missing accounts, and counts the reports. `react` says what else a report does. */
+  async function broadcast(react: (to: number) => 'throw' | 'end' | undefined) {
+    const reaction = ({ event }: { event: AnyEventObject }) => react(Number(event.id));
+    const count = assign(({ context }: { context: { reports: number } }) => ({ reports: context.reports + 1 }));
+    const machine = createMachine({
+      id: 'payer',
+      context: { reports: 0 },
+      entry: enqueueActions(({ enqueue }) => {
+        for (const to of range(COUNT)) enqueue(sendToEntity('account', `${to}`, CREDIT));
+      }),
+      initial: 'active',
+      states: { active: {}, ended: { type: 'final' } },
+      on: {
+        'entity.undelivered': [
+          { guard: (args) => reaction(args) === 'throw', actions: assign(() => JSON.parse('')) },
+          { guard: (args) => reaction(args) === 'end', target: '.ended', actions: count as never },
+          { actions: count as never },
+        ],
+      },
+    });
+    const world = new TestInstances();
+    await world.open('n1', account);
+    const payers = await world.open('n1', machine, { historyMs: 86_400_000 });
+    const commit = vi.spyOn(tableOf(world), 'commit');
+    const payer = payers.get('p');
+    await world.settle(payer.create());
+    await world.clock.advance(60_000);
+    const snapshot = await world.settle(payer.getSnapshot());
+    const history = await world.settle(Array.fromAsync(payer.history()));
+    return {
+      commits: commit.mock.calls.length,
+      status: snapshot?.status,
+      reports: snapshot?.context.reports ?? 0,
+      unsent: snapshot?.waiting.unsent,
+      kept: (await world.settle(listed(payers))).length,
+      parkings: history.filter(({ kind }) => kind === 'parked').length,
+    };
+  }
+
+  it('share commits', async () => {
+    const { commits, ...result } = await broadcast(() => undefined);
+    expect(result).toMatchObject({ status: 'active', reports: COUNT, unsent: 0, kept: 0 });
+    expect(commits).toBeLessThan(COUNT / 10);
+  });
+
+  it('are kept if an earlier one ends their sender', async () => {
+    const { status, reports, unsent, kept } = await broadcast((to) => (to === 20 ? 'end' : undefined));
+    expect([status, reports + kept, unsent]).toEqual(['done', COUNT, 0]);
+    expect(kept).toBeGreaterThan(0);
+  });
+
+  it('are all taken before those that throw park their sender', async () => {
+    const result = await broadcast((to) => (to % 4 === 0 ? 'throw' : undefined));
+    expect(result).toMatchObject({ status: 'parked', parkings: 1, reports: 150, unsent: 50, kept: 0 });
+  });
+
+  it('park their sender once if all throw', async () => {
+    const result = await broadcast(() => 'throw');
+    expect(result).toMatchObject({ status: 'parked', parkings: 1, reports: 0, unsent: COUNT, kept: 0 });
   });
 });
 

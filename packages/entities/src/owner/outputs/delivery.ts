@@ -77,7 +77,7 @@ export function operationOfMessage(message: OutboxMessage, epoch: string | undef
 }
 
 /** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
-type NotifySender = (message: OutboxMessage, code: string, isRepeat: boolean) => Promise<boolean>;
+export type NotifySender = (message: OutboxMessage, code: string, isRepeat: boolean) => Promise<boolean>;
 
 interface Sender {
   readonly row: CachedRow;

@@ -17,8 +17,8 @@ import type { RowStep } from '../step/step.ts';
 import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
 import { deliverCorrection } from './correction.ts';
 import { expireRow } from './expiry.ts';
-import { reportUndelivered } from './operations.ts';
 import { QueuedWork } from './queued-work.ts';
+import { reporterOf } from './reports.ts';
 import { isTransient } from './turn.ts';
 import { Turns } from './turns.ts';
 
@@ -204,8 +204,7 @@ export class EntityQueue {
     for (const message of messages) {
       this.#delivery ??= new OutboxDelivery(
         this.#driver,
-        (...rejection) =>
-          new Promise((resolve) => this.inTurn(() => reportUndelivered(this.#entity, ...rejection).then(resolve))),
+        reporterOf(this.#entity, (task) => this.inTurn(task)),
       );
       this.#delivery.add(message, isLoaded);
     }

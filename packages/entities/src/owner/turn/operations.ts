@@ -1,18 +1,17 @@
-import { isSynodError, type Message, SynodError } from '@synod/protocol';
+import { type Message, SynodError } from '@synod/protocol';
 import { isOtherUse } from '../../requests/fingerprints.ts';
 import { requestRecount } from '../../requests/recount.ts';
 import { isEvent, type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
-import { currentMessage, parsedMessage, versionsUpTo } from '../../row/message-versions.ts';
+import { currentMessage, parsedMessage } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
-import { entityStatusOf, isImported, type OutboxMessage, versionOf } from '../../row/state.ts';
+import { entityStatusOf, isImported, versionOf } from '../../row/state.ts';
 import { readableOf, storedSnapshotOf } from '../../row/stored-snapshot.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { entityNotFoundError, entityTimeoutError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
-import { UNKNOWN_VERSION } from '../receiver-versions.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { migrateEntity, resumeEntity, storeWakeTime } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
@@ -21,12 +20,6 @@ import { isReserved, reservationForRefusal, reusedKeyError } from '../step/used-
 import { resumeWithEvent } from './correction.ts';
 import type { QueuedWork } from './queued-work.ts';
 import { send } from './send.ts';
-
-/**
- * An entity that throws on `entity.undelivered` this often in a row is parked.
- * The event may stand for a refund, so it is never dropped.
- */
-const MAX_REFUSED_REPORTS = 10;
 
 /** For this many milliseconds after a commit, a repeated answer counts as that commit's own. */
 const CONFIRMED_MS = 250;
@@ -182,47 +175,3 @@ const changedError = ({ state, label }: CachedRow, required: number): SynodError
   isUnchangedSince(state, required)
     ? undefined
     : new SynodError('ENTITY_CHANGED', `The entity ${label} is no longer at revision ${required}; read it again.`);
-
-/**
- * Reports a rejected message to its sender. If that takes the report, the step removes the message.
- * Returns false if it must wait.
- */
-export async function reportUndelivered(
-  entity: LoadedEntity,
-  message: OutboxMessage,
-  code: string,
-  isRepeat: boolean,
-): Promise<boolean> {
-  const { row, machine } = entity;
-  const { name, id, revision = 0 } = message;
-  // A later entity with the same id has not sent the message.
-  if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
-  if (code === 'ENTITY_MESSAGE_IN_DOUBT') return true;
-  const type = code === 'EVENT_NOT_TAKEN' ? 'entity.notTaken' : 'entity.undelivered';
-  // A wildcard would take this event for any other, so only a machine that names it gets it.
-  if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
-  await entity.start(isRepeat);
-  if (entity.obstacle || entity.heldTimers?.timers.size || entity.isStranded) return false;
-  const receiver = row.host.context.peers.get(name);
-  const version = row.host.context.receivers.of(name);
-  if (!receiver || version === UNKNOWN_VERSION) return false;
-  let current: OutboxMessage;
-  try {
-    // During a reload, the sender may not know the receiver's latest version yet.
-    current = currentMessage(message, name, versionsUpTo(version, receiver));
-  } catch {
-    // The machine would misread the old event, so the message is kept.
-    return true;
-  }
-  const event = { type, name, id, event: unpackArgument(current.event), code };
-  try {
-    await send(entity, event, { undelivered: message }, true);
-    entity.refusedReports = 0;
-    return true;
-  } catch (error) {
-    if (!isSynodError(error, 'EVENT_REFUSED')) return isFinalRejection(error);
-    row.host.context.warn(error.code, error.message, error.cause);
-    if (++entity.refusedReports % MAX_REFUSED_REPORTS === 0) await machine.stop()?.then(() => machine.park(error));
-    return false;
-  }
-}
