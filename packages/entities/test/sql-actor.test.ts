@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { once } from 'node:events';
 import { createSystem } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import {
@@ -23,6 +24,7 @@ type Work = (args: { client: pg.PoolClient; signal: AbortSignal }) => Promise<un
 
 const ADD = 'INSERT INTO ledger DEFAULT VALUES';
 const add: Work = ({ client }) => client.query(ADD).then(() => new Date(7));
+const addQuietly: Work = (args) => add(args).catch(() => {});
 
 const DISCONNECT = 'SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(600)';
 const disconnectWhileIdle: Work = async ({ client }) => {
@@ -190,6 +192,45 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
       expect(await storedRow()).toMatchObject({ runs: undefined });
     });
 
+    test.for([false, true])('sends the commit with its values, and leaves pipeline: %s', async (pipeline) => {
+      const pool = postgresPool(await connect(), { pipeline } as pg.PoolConfig);
+      const writes: string[] = [];
+      const clients: unknown[] = [];
+      pool.on('connect', (client) => {
+        const { stream } = (client as unknown as pg.Client).connection;
+        const writev = stream._writev as NonNullable<typeof stream._writev>;
+        stream._writev = (chunks, done) => {
+          writes.push(chunks.map(({ chunk }) => chunk).join(''));
+          writev.call(stream, chunks, done);
+        };
+        clients.push(client);
+      });
+      const { job } = await host(jobOf(add), pool);
+      await job.create(undefined);
+      expect(await outcomeOf(job)).toEqual(PAID);
+      expect(writes.filter((text) => /set_config\('synod\.write'.*entity_commit_staged/s.test(text))).toHaveLength(1);
+      expect(clients).toMatchObject(clients.map(() => ({ pipeline })));
+    });
+
+    test('commits after a query that the function has submitted itself', async () => {
+      const work: Work = ({ client }) => once(client.query(new pg.Query(ADD)), 'end').then(() => new Date(7));
+      expect([await run(work, await connect()), await count()]).toEqual([PAID, 1]);
+    });
+
+    test('commits nothing in a transaction that is not its own', async () => {
+      const pool = postgresPool(await connect());
+      const clients: pg.Client[] = [];
+      pool.on('connect', (client) => clients.push(client as unknown as pg.Client));
+      const work: Work = async ({ client }) => {
+        const unguarded = clients.find(({ connection }) => connection === (client as unknown as pg.Client).connection);
+        await unguarded?.query('ROLLBACK');
+        await unguarded?.query(`BEGIN; ${ADD}`);
+      };
+      const { job } = await host(jobOf(work), pool);
+      await job.create(undefined);
+      expect([await outcomeOf(job), await count()]).toEqual([{ value: 'failed', error: 'POSTGRES_WORK_INVALID' }, 0]);
+    });
+
     test.for(['event', 'deletion'])('an early %s rolls back, and ends the statement', async (cause) => {
       const work: Work = ({ client }) => client.query(`${ADD}; SELECT pg_sleep(600)`);
       const { job } = await host(jobOf(work), postgresPool(await connect()));
@@ -260,6 +301,7 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     ['ignores an error', 'POSTGRES_WORK_INVALID', ({ client }) => client.query('SELECT 1/0').catch(() => {})],
     ['commits', 'POSTGRES_WORK_INVALID', ({ client }) => client.query('SELECT 1; COMMIT').catch(() => {})],
     ['leaves a query running', 'POSTGRES_WORK_INVALID', async ({ client }) => void client.query(ADD)],
+    ['queries after its return', 'POSTGRES_WORK_INVALID', async (args) => void setImmediate(addQuietly, args)],
     ['breaks a deferred constraint', '23505', ({ client }) => client.query('INSERT INTO ledger VALUES (1), (1)')],
     ['omits a parameter', '08P01', ({ client }) => client.query('SELECT $1::text, $2::text', ['a'])],
     ['returns a function', 'NOT_SERIALISABLE', async () => ({ call() {} })],

@@ -3,6 +3,7 @@
 export { endSessions } from './abandoned.ts';
 export { transactionControlIn } from './control.ts';
 export { PostgresListener } from './listener.ts';
+export { inOneTrip } from './pipeline.ts';
 export {
   connectionsOf,
   createPostgresQuery,

@@ -1,5 +1,7 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   DURABLE,
+  inOneTrip,
   isBehindPooler,
   isLockTimeout,
   type PostgresClient,
@@ -31,7 +33,10 @@ const beginSql = (limitMs: number) => `BEGIN ISOLATION LEVEL READ COMMITTED;
   SELECT pg_backend_pid(), encode(timestamptz_send(now()), 'hex'), current_setting('role'); COMMIT;
   BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.min(limitMs + GRACE_MS, 2 ** 31 - 1)}`;
 
-/** Passes the values of the commit, which cannot have parameters. It returns no row in another transaction. */
+/**
+ * Passes the values of the commit, which cannot have parameters.
+ * In another transaction it returns no row, and the commit fails for lack of these values.
+ */
 const STAGE = `SELECT num_nulls(set_config('synod.write', $2, true), set_config('synod.data', $3, true),
     set_config('lock_timeout', $4, true), set_config('statement_timeout', $5, true), ${DURABLE})
   WHERE encode(timestamptz_send(now()), 'hex') = $1`;
@@ -112,11 +117,18 @@ export class PostgresSqlTransaction implements SqlTransaction {
     const json = JSON.stringify(Object.assign(encodeRow(write, bytes), place));
     // The server gives up before the host does, and a wait for a lock ends first.
     const limits = [0.4, 0.9].map((share) => Math.ceil(share * database.timeoutMs));
-    const staged = await this.#query(STAGE, begunAt, json, bytes.all().toString('base64'), ...limits);
-    if (staged.length === 0)
-      throw invalidSqlError('ended its transaction; check whether it committed changes', { definite: false });
+    // An ORM may begin a query that the function has not awaited only after some ticks.
+    await nextTurn();
     this.#lent.check();
-    await this.#query(commitSql(database.schema, role));
+    const stage = () => this.#query(STAGE, begunAt, json, bytes.all().toString('base64'), ...limits);
+    const commit = () => this.#query(commitSql(database.schema, role));
+    const send = () => [stage(), commit()] as const;
+    // Behind an open cursor, the driver could not tell the answers apart.
+    const [staged, committed] = await (this.#lent.isBusy ? Promise.allSettled(send()) : inOneTrip(this.#client, send));
+    if (staged.status === 'rejected') throw staged.reason;
+    if (staged.value.length === 0)
+      throw invalidSqlError('ended its transaction; check whether it committed changes', { definite: false });
+    if (committed.status === 'rejected') throw committed.reason;
     this.#state = 'committed';
   }
 
