@@ -156,3 +156,15 @@ test('a list without an index continues over several scans', async () => {
     times.push(...page.map(({ details }) => details?.updatedAt));
   expect(times).toEqual(range(21_000));
 });
+
+test.for([
+  { mayIndex: true, pages: 33 },
+  { mayIndex: false, pages: 8 },
+])('asks the store for $pages pages of a long list with mayIndex: $mayIndex', async ({ mayIndex, pages }) => {
+  const rows = range(30_000).map((at): EntitySummary => ({ id: `${at + 1}`, status: 'active', states: [] }));
+  const ordered: EntityTable['ordered'] = async ({ after, limit }) =>
+    rows.slice(Number(after?.id ?? 0)).slice(0, limit);
+  const query = { filter: {}, order: { by: 'updatedAt', isDescending: false }, mayIndex } as const;
+  const found = await Array.fromAsync(orderedPages({ list: async () => [], ordered }, {} as never, query));
+  expect([found.length, found.flat().length]).toEqual([pages, rows.length]);
+});

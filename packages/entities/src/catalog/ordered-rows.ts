@@ -7,7 +7,7 @@ import { LOAD_PAGE, PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
 // Ordered lists on any store.
 
-/** The first page covers a served page of the default size. Each further one is four times as large, up to `PAGE`. */
+/** The first page covers a served page of the default size. Each further one is four times as large, up to a limit. */
 const FIRST_PAGE = 25;
 
 /** The size of a page for which all rows must be read. */
@@ -49,7 +49,9 @@ export async function* orderedPages(
   query: Query,
   firstSize = FIRST_PAGE,
 ): AsyncGenerator<readonly EntitySummary[], void> {
-  for (let { after } = query, limit = firstSize; ; limit = Math.min(PAGE, 4 * limit)) {
+  // Without an index, a store that sorts reads all rows for each page too.
+  const largest = query.mayIndex ? PAGE : SCANNED_PAGE;
+  for (let { after } = query, limit = firstSize; ; limit = Math.min(largest, 4 * limit)) {
     const ordered = await rows.ordered?.({ ...query, after, limit });
     const page = ordered ?? (await scanPage(rows, table, { ...query, after }));
     yield page;
