@@ -29,7 +29,8 @@ let timers = 0;
 let calls = 0;
 pg.Client.prototype.query = new Proxy(pg.Client.prototype.query, {
   apply(query, client, args) {
-    trips++;
+    // A query in a pipeline travels with the one before it.
+    if (!client.pipeline || client.readyForQuery) trips++;
     return Reflect.apply(query, client, args);
   },
 });
