@@ -109,7 +109,8 @@ describe.each([
     expect(await upgrade(nested({ hidden: true }), nested(null, { tip: 0 }))).toMatchObject({ tip: 0 });
     let ids = 0;
     const withIds = () => note(() => ({ items: { [`id${ids++}`]: 1 } }));
-    expect(await upgrade(withIds(), withIds())).toEqual({ items: { id0: 1 } });
+    // The first call has a placeholder as its input.
+    expect(await upgrade(withIds(), withIds())).toEqual({ items: { id1: 1 } });
   });
 
   const gaining = (more: (input: Given['input']) => object) =>

@@ -162,7 +162,7 @@ describe.each(STORES)('on the %s store, the summary and the list have', (kind) =
     await orders.get('2').create();
     await expect.poll(() => orders.summary(), SLOWLY).toEqual({ ...HEALTHY, stranded: some(1) });
     expect(await idsOf(orders, { trouble: 'stranded' })).toEqual(['1']);
-    const corrected = await deploy(bag, { ...options, migrate: { ...options.migrate, ...V2.migrate } });
+    const corrected = await deploy(timed, { ...options, migrate: { ...options.migrate, ...V2.migrate } });
     await expect.poll(() => corrected.summary(), SLOWLY).toEqual(HEALTHY);
   });
 });

@@ -15,11 +15,13 @@ function outlineOf(machine: AnyStateMachine, ancestors: readonly unknown[]): unk
     always.map(({ target = [] }) => target.map(({ id }) => id)),
   ]);
   const children = Object.entries(machine.implementations.actors).filter(([, logic]) => isMachine(logic));
-  return [states, initialFieldNamesOf(machine), children.map(([name, logic]) => [name, ofLogic(logic)])];
+  // A nested key may be data that differs from one process to the next.
+  const fields = initialFieldNamesOf(machine).filter((path) => !path.includes('.'));
+  return [states, fields, children.map(([name, logic]) => [name, ofLogic(logic)])];
 }
 
 /**
- * A short text that changes with the version, the migrations, the initial fields, and the states with their timers,
+ * A short text that changes with the version, the migrations, the top-level fields, and the states with their timers,
  * invokes and eventless transitions. It ignores what functions contain, so all builds of an app have the same one.
  */
 export function chartOf({ machine, version, migrate }: Versions & { readonly machine: AnyStateMachine }): string {
