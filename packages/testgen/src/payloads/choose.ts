@@ -48,7 +48,8 @@ function ordered<T>(values: readonly T[], events: unknown[], evaluators: EventEv
   const askable = [...guards, ...updates].filter((each) => each.some((answer) => answer !== THREW));
   const kept = [...values.keys()].filter((index) => askable.every((each) => each[index] !== THREW));
   const shown = kept.length > 0 ? kept : [...values.keys()];
-  const outcomeOf = (index: number): string => guards.map((each) => each[index]).join();
+  const outcomesByIndex = values.map((_, index) => guards.map((each) => each[index]).join());
+  const outcomeOf = (index: number) => outcomesByIndex[index] as string;
   const fresh = new Set(distinctByValue(shown, outcomeOf));
   const outcomes = fresh.size;
   // Skip assignments that always throw, for example because they need `self`. Throwing is slow.

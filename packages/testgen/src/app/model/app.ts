@@ -262,28 +262,27 @@ export class App {
     return this.#last.key;
   }
 
+  /** Each optional part begins with a mark of its own. A small app has none, and so a short key. */
   #newKeyOf(state: AppState): string {
     const { input, due, released, worlds, calls, sends, messages, shared, zone, awaited, left, down, expired } = state;
     const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
-    const parts: unknown[] = [shared === undefined ? '' : id(shared), zone.key, this.#keys.of(left)];
+    let key = zone.key + this.#keys.of(left);
+    for (const [{ name }, world] of worlds) {
+      key += `|w${name}:${this.#values.ofText(this.relevance.keyOf(world))}:`;
+      for (const { ref, snapshot } of world.open.actors.values()) key += missingKeyOf(ref.logic, snapshot);
+    }
+    if (shared !== undefined) key += `|h${id(shared)}`;
     if (this.options.deploy) {
       const tokens = [...worlds.values()].flatMap(({ open }) => open.timers.map(({ token }) => token));
-      parts.push(
-        id(input),
-        id(down),
-        expired.map((token) => tokens.indexOf(token)),
-      );
+      key += `|i${id(input)}|${id(down)}|${expired.map((token) => tokens.indexOf(token))}`;
     }
-    if (due.length > 0) parts.push(keyOfDueEvents(due));
-    if (released.length > 0) parts.push(`r${released}`);
-    if (this.options.waits?.length) parts.push(zone.nowMs);
-    for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
-    for (const { open } of worlds.values())
-      for (const { ref, snapshot } of open.actors.values()) parts.push(missingKeyOf(ref.logic, snapshot));
-    for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
+    if (due.length > 0) key += `|d${keyOfDueEvents(due)}`;
+    if (released.length > 0) key += `|r${released}`;
+    if (this.options.waits?.length) key += `|t${zone.nowMs}`;
+    for (const [{ name }, steps] of awaited) key += `|p${id(name)},${steps}`;
     for (const { from, to, event, create, isOptional, isAtRisk } of messages)
-      parts.push(`m${[from.name, to.name, event, create, isOptional, isAtRisk].map(id)}`);
-    if (sends.length + calls.length === 0) return parts.join('|');
+      key += `|m${[from.name, to.name, event, create, isOptional, isAtRisk].map(id)}`;
+    if (sends.length + calls.length === 0) return key;
     const sendKeys = sends.map(
       ({ member, ref, type }) => `s${[member.name, indexOfActor(worlds.get(member), ref), type].map(id)}`,
     );
@@ -291,7 +290,7 @@ export class App {
       ({ member, path, input, ref, outcome, releases }) =>
         `c${[member.name, path, input, indexOfActor(worlds.get(member), ref), outcome && Object.entries(outcome), ...releases].map(id)}`,
     );
-    return [...parts, ...sendKeys.sort(), ...callKeys.sort()].join('|');
+    return [key, ...sendKeys.sort(), ...callKeys.sort()].join('|');
   }
 
   #add(place: DeployedMachine | undefined): AppMember {

@@ -114,6 +114,8 @@ interface Visit {
 interface Move {
   readonly position: string;
   readonly name: string;
+  /** How much more often it is tried than others. */
+  readonly weight: number;
   readonly untried: Attempt[];
   /** The number of new states that it has led to. */
   found: number;
@@ -140,7 +142,8 @@ export function searchWayOut(
 ) {
   const { property } = first.violation;
   const seen = new Set<string>();
-  const moves = new Map<string, Move>();
+  const moves: Move[] = [];
+  const movesByPosition = new Map<string, Map<string, Move>>();
   let isFound = false;
   let isCertain = true;
   const succeed = (last: Attempt | undefined): undefined => {
@@ -160,11 +163,18 @@ export function searchWayOut(
     if (via) via.move.found++;
     const from = { state, key, goal, via };
     const position = JSON.stringify([...state.worlds.values()].map(({ actors }) => actors.map(({ value }) => value)));
+    const byName = entryOf(movesByPosition, position, () => new Map<string, Move>());
+    const preferred = known.moves.get(position);
     for (const [choice, steps] of appChoices(app, state))
       for (const [index, step] of steps.entries()) {
         if (!goal.helpful.includes(causeOf(step))) continue;
-        const name = `${position} ${choice} ${index}`;
-        const move = entryOf(moves, name, () => ({ position, name, untried: [], found: 0 }));
+        const name = `${choice} ${index}`;
+        let move = byName.get(name);
+        if (!move) {
+          move = { position, name, weight: name === preferred ? PREFERENCE : 1, untried: [], found: 0 };
+          byName.set(name, move);
+          moves.push(move);
+        }
         move.untried.push({ from, move, step });
       }
     return from;
@@ -172,18 +182,19 @@ export function searchWayOut(
   /** Takes a step. Returns the visit if the search must go on from a new state. */
   const take = (attempt: Attempt): Visit | undefined => {
     const { state, goal } = attempt.from;
-    const { taken, ...result } = tryAppStep(app, state, attempt.step);
+    const result = tryAppStep(app, state, attempt.step);
+    const { taken } = result;
     isCertain &&= result.isCertain;
     if (taken && goal.isProgress && (taken.isFatal || goal.isProgress(taken))) return succeed(attempt);
     if (!taken || taken.isFatal || taken.violations.some((each) => each.property === property)) return undefined;
     const open = goal.violation.kind === 'stuck' ? goal : goalOf(app, taken.state, property);
     return open ? visit(taken.state, open, attempt) : succeed(attempt);
   };
-  const cost = ({ position, name, found }: Move) => (found + 1) / (known.moves.get(position) === name ? PREFERENCE : 1);
+  const cost = ({ found, weight }: Move) => (found + 1) / weight;
   visit(withAnyEvents(start), first);
   while (!isFound) {
     let move: Move | undefined;
-    for (const each of moves.values()) if (each.untried.length > 0 && (!move || cost(each) < cost(move))) move = each;
+    for (const each of moves) if (each.untried.length > 0 && (!move || cost(each) < cost(move))) move = each;
     if (!move) return isCertain ? 'stuck' : 'unknown';
     if (seen.size > maxStates || app.budget.endsSideSearches) return 'unknown';
     let reached = take(move.untried.shift() as Attempt);

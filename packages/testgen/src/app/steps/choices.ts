@@ -47,13 +47,14 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   const add = (name: string, steps: readonly AppStep[], member?: AppMember): void => {
     addOverhead(OVERHEAD.choice * steps.length);
     let nth = 0;
-    while (choices.has(`${member?.name} ${name} ${nth}`)) nth++;
+    let key = `${member?.name} ${name} 0`;
+    while (choices.has(key)) key = `${member?.name} ${name} ${++nth}`;
     let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;
     if (member?.payloads.options?.onlyAfter) placed = placed.filter((step) => !whyKeptBack(app, state, step));
     if (member && (member.hasGuardStubs || app.options.draws))
       placed = placed.flatMap((step) => variantsOf(app, state, member, step));
     if (member && app.hooks.restrict) placed = app.hooks.restrict(state, placed);
-    choices.set(`${member?.name} ${name} ${nth}`, placed);
+    choices.set(key, placed);
   };
   const [due] = state.due;
   if (due) add('first', firstStepsOf(app, state, due), due.member);
@@ -132,11 +133,8 @@ function* unhandledEvents(
   }
 }
 
-export const placeStep = (step: AppStep, member: AppMember | undefined, nth: number): AppStep => ({
-  ...(member?.name && { on: member.name }),
-  ...(nth > 0 && { nth }),
-  ...step,
-});
+export const placeStep = (step: AppStep, member: AppMember | undefined, nth: number): AppStep =>
+  member?.name || nth > 0 ? { ...(member?.name && { on: member.name }), ...(nth > 0 && { nth }), ...step } : step;
 
 /** Whether an event without a handler can cause a transition: an eventless one, or the parent's `onSnapshot`. */
 const mayReact = ({ kind, snapshot, ref }: PureActorState): boolean =>

@@ -128,10 +128,10 @@ function finish(
 function dueAfter(app: App, before: AppState, { worlds, down }: AppState): AppState['due'] {
   const due = before.due.slice(1);
   for (const member of app.inputs.keys()) {
-    const was = before.worlds.get(member);
-    const world = worlds.get(member);
+    const firstEvents = member.payloads.options?.firstEvents;
+    const world = firstEvents && worlds.get(member);
     if (!world || down.includes(member.node)) continue;
-    const added = newDueEvents(member.payloads.options?.firstEvents, was?.open, world.open);
+    const added = newDueEvents(firstEvents, before.worlds.get(member)?.open, world.open);
     for (const each of added) due.push({ ...each, member });
   }
   return due.filter((each) => canStillArrive(each, worlds.get(each.member)?.open));
