@@ -1,5 +1,5 @@
 import { endOnClosedPipe, exitCommand } from '@synod/terminal/stdout';
-import { runCommandLine, runsModules } from './program.ts';
+import { runCommandLine, runsModules } from './command-line.ts';
 
 endOnClosedPipe();
 const args = process.argv.slice(2);

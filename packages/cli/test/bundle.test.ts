@@ -56,6 +56,24 @@ it('synod/runtime loads neither msgpackr nor the files of the operators of RxJS'
   expect(loaded).not.toMatch(/\/msgpackr\/|\/internal\/(operators|observable)\//);
 });
 
+it.each(['@synod/runtime', '@synod/inspector'])("%s does not load Node's fetch", async (entry) => {
+  const loaded = await printed(`await import('${entry}'); console.log(process.moduleLoadList.join('\\n'));`);
+  expect(loaded).toContain('NativeModule http\n');
+  expect(loaded).not.toContain('undici');
+});
+
+it.each(['check', 'sim', 'generate', 'property'])(
+  'synod %s loads no other command, and has its usual help',
+  async (name) => {
+    const alone = await printed(`import { registerHooks } from 'node:module';
+    registerHooks({ load: (url, context, next) => (process.stdout.write(url + ' '), next(url, context)) });
+    await (await import('./dist/command-line.js')).runCommandLine(['${name}', '--help']);`);
+    const help = await printed(`await (await import('./dist/command-line.js')).runCommandLine(['help', '${name}']);`);
+    expect(alone).not.toMatch(/\/(cluster|runtime|checker)\/dist\//);
+    expect(alone.slice(alone.indexOf('Usage: '))).toBe(help);
+  },
+);
+
 it('the chunks form no cycle, in which one would run before its imports', () => {
   const checked = new Set<string>();
   const check = (url: URL, importers: readonly string[]) => {

@@ -103,14 +103,6 @@ const MUTEX_FLAG_GROUPS = {
   'The cluster:': '--nodes --processes --data --cluster --port --host',
 };
 
-/** Whether these arguments run a protocol's simulation, and not another kind of cluster. */
-export const runsProtocol = ([command, what = '-', ...flags]: readonly string[]): boolean =>
-  command === 'run' && (!/^(kv$|swim$|mutex$|-)/.test(what) || [what, ...flags].includes('--play'));
-
-/** Only a protocol can be played, so with `--play`, `swim` names the protocol and not the command. */
-export const withPlayedProtocol = (args: readonly string[]): readonly string[] =>
-  args[0] === 'run' && args[1] !== 'protocol' && args.includes('--play') ? args.toSpliced(1, 0, 'protocol') : args;
-
 export function addRunCommand(program: Command): void {
   const run = program
     .command('run')

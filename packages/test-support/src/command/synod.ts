@@ -51,7 +51,7 @@ export function commandRunner(program: URL) {
  * Runs a command of the workspace's build in a process that all tests share;
  * `startCommand` gives it a process of its own.
  */
-export const synod = commandRunner(new URL('../../../cli/dist/program.js', import.meta.url)).run;
+export const synod = commandRunner(new URL('../../../cli/dist/command-line.js', import.meta.url)).run;
 
 async function sendCommand(shared: ChildProcess, args: readonly string[]): Promise<CommandResult> {
   const over = new AbortController();
