@@ -84,13 +84,15 @@ export const hasReplacedXState = (): boolean => [...records.values()].some(({ ol
 /** The virtual module that has `importsFor`. */
 export const APP_IMPORTS = 'synod:app-imports';
 
+const IS_MAIN_CONTEXT = runInThisContext('Object') === Object;
+
 /** Makes compiled code import through `importsFor`. The code keeps its lines. */
 export function withAppImports(code: string, file: string, isAsync = false): string {
   const globals = [...recordOf(file).standIns.values()].filter(({ isGlobal }) => isGlobal).map(({ name }) => name);
   const names = ['require', 'jitiImport', ...globals];
   const given = `require("${APP_IMPORTS}").importsFor(require, __filename, ${JSON.stringify(globals)})`;
   const body = `"use strict";var [${names}] = ${given};${code.replace(/^#!/, '//')}`;
-  if (runInThisContext('Object') === Object) return body;
+  if (IS_MAIN_CONTEXT) return body;
   // Under Jest, jiti would run the module outside the test's context, with another `Object` and the real clock.
   const parameters = 'exports, require, module, __filename, __dirname, jitiImport, jitiESMResolve';
   const wrapped = `return ${isAsync ? 'async ' : ''}function (${parameters}) {${body}\n}`;

@@ -42,6 +42,10 @@ let parsed = new ConfigCache();
 const projects = new Map<string, TsProject>();
 /** The nearest configuration by folder. */
 const nearestConfigs = new Map<string, TsConfigResult | null>();
+/** The `candidates` of each configuration. */
+const matchers = new Map<TsConfigResult, TsProject['candidates'] | null>();
+/** The configurations that each one refers to, by its path. */
+const references = new Map<string, ReturnType<typeof referencesOf>>();
 /** Whether an import can be resolved, by folder and import. */
 const installed = new Map<string, boolean>();
 
@@ -51,7 +55,7 @@ export const tsProjectOf = (file: string): TsProject => remembered(projects, fil
 /** Makes `tsProjectOf` read the configurations again. */
 export function forgetTsProjects(): void {
   parsed = new ConfigCache();
-  for (const each of [projects, nearestConfigs, installed]) each.clear();
+  for (const each of [projects, nearestConfigs, matchers, references, installed]) each.clear();
 }
 
 /**
@@ -69,7 +73,7 @@ function readProject(file: string): TsProject {
   return {
     tsconfig: tsconfig?.path,
     compilerOptions: tsconfig?.config.compilerOptions,
-    candidates: (tsconfig && createPathsMatcher(tsconfig)) ?? (() => []),
+    candidates: (tsconfig && remembered(matchers, tsconfig, createPathsMatcher)) ?? (() => []),
     jsxSource: isInstalled(`${jsxImportSource}/jsx-runtime`, file) ? jsxImportSource : undefined,
   };
 }
@@ -101,20 +105,24 @@ function ownPathsOf(file: string): TsConfigResult | undefined {
 /**
  * Finds the referenced tsconfig that includes the file. Vite's templates have one for the app and one for its tools.
  */
-const referenced = ({ path, config }: TsConfigResult, file: string): TsConfigResult | undefined =>
-  config.references
-    ?.map((reference) => join(dirname(path), reference.path))
+const referenced = (tsconfig: TsConfigResult, file: string): TsConfigResult | undefined =>
+  remembered(references, tsconfig.path, () => referencesOf(tsconfig))
+    // Match JavaScript files as if they were TypeScript. Bundlers apply the tsconfig to them even without `allowJs`.
+    .find(({ includes }) => includes(file.replace(/\.([cm]?)jsx?$/, '.$1ts')))?.tsconfig;
+
+const referencesOf = ({ path, config }: TsConfigResult) =>
+  (config.references ?? [])
+    .map((reference) => join(dirname(path), reference.path))
     .map((place) => (place.endsWith('.json') ? place : join(place, 'tsconfig.json')))
     .map((place) => ({ path: place, config: parseTsconfig(place, parsed as Map<string, string>) }))
-    // Match JavaScript files as if they were TypeScript. Bundlers apply the tsconfig to them even without `allowJs`.
-    .find((each) => createFilesMatcher(each)(file.replace(/\.([cm]?)jsx?$/, '.$1ts')));
+    .map((tsconfig) => ({ tsconfig, includes: createFilesMatcher(tsconfig) }));
 
 const isInstalled = (name: string, from: string): boolean =>
   remembered(installed, join(dirname(from), name), () =>
     Boolean(unlessThrown(() => createRequire(from).resolve(name))),
   );
 
-function remembered<T>(known: Map<string, T>, key: string, find: (key: string) => T): T {
+function remembered<K, T>(known: Map<K, T>, key: K, find: (key: K) => T): T {
   if (!known.has(key)) known.set(key, find(key));
   return known.get(key) as T;
 }

@@ -8,7 +8,7 @@ const trueParse = Date.parse;
 const { performance } = globalThis;
 const trueUptime = performance.now;
 
-const now = (): number => (ambientState.environment ? ambientState.environment.time : trueNow());
+const now = (): number => ambientState.environment?.time ?? trueNow();
 
 /** Converts the arguments of `new Date()` to virtual time and UTC. */
 function virtualDateArguments(args: readonly unknown[]): readonly unknown[] {
@@ -53,6 +53,6 @@ export const clockPatches: readonly GlobalPatch[] = [
   {
     of: performance,
     key: 'now',
-    by: () => (ambientState.environment ? ambientState.environment.uptime : trueUptime.call(performance)),
+    by: () => ambientState.environment?.uptime ?? trueUptime.call(performance),
   },
 ];

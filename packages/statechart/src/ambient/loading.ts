@@ -11,6 +11,17 @@ const OWN = /^(?!\s*at )|^\s*at async |statechart[\\/](?:src[\\/]ambient|dist)[\
 const COMPILER = /[\\/]jiti[\\/]/;
 const LIBRARY = /[\\/]node_modules[\\/]|node:|<anonymous>\)?$/;
 
+/** jiti reads the clock twice for each module, and a whole stack takes as long as the module's compilation. */
+const FRAMES_TO_COMPILER = 5;
+
+function callersWithin(frames: number): readonly string[] {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = frames;
+  const { stack = '' } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return stack.split('\n').filter((line) => !OWN.test(line));
+}
+
 /** Supplies modules with the virtual start time, and with random numbers seeded per module, while they load. */
 export class ModuleLoadEnvironment {
   readonly #environments = new Map<string, VirtualEnvironment>();
@@ -21,7 +32,8 @@ export class ModuleLoadEnvironment {
 
   /** The environment of the calling module. */
   get environment(): VirtualEnvironment {
-    const callers = (new Error().stack ?? '').split('\n').filter((line) => !OWN.test(line));
+    const nearest = callersWithin(FRAMES_TO_COMPILER);
+    const callers = COMPILER.test(nearest[0] ?? '') ? nearest : callersWithin(Error.stackTraceLimit);
     const [caller = ''] = callers;
     if (!COMPILER.test(caller) && !callers.every((line) => LIBRARY.test(line))) this.asked++;
     // Seed by file name only, because the folder and the load order may differ when the tests run.

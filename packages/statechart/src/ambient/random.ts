@@ -33,7 +33,7 @@ const trueUuid = crypto?.randomUUID;
 const trueValues = crypto?.getRandomValues;
 
 export const randomnessPatches: readonly GlobalPatch[] = [
-  { of: Math, key: 'random', by: () => (ambientState.environment ? ambientState.environment.random() : trueRandom()) },
+  { of: Math, key: 'random', by: () => ambientState.environment?.random() ?? trueRandom() },
   {
     of: crypto,
     key: 'randomUUID',
