@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
 import { isSynodError, SynodError } from '@synod/protocol';
+import { withCommas } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { forTerminal } from './escape.ts';
 import { writeErr, writeResult } from './stdout.ts';
@@ -246,7 +247,7 @@ export const successLine = (text: string): string => `${paint('green', '✓', pr
 export const failureLine = (text: string): string => `${paint('red', '✗', process.stdout)} ${text}`;
 
 /** Rounds a number and adds thousands separators. */
-export const formatCount = (value: number): string => Math.round(value).toLocaleString('en-US');
+export const formatCount = (value: number): string => withCommas(Math.round(value));
 
 /** Formats a count with its noun: `1 test`, `1,200 tests`. */
 export const countWithNoun = (value: number, noun: string): string =>

@@ -31,3 +31,7 @@ export function describeState(value: unknown): string {
 /** Shortens a text to at most `most` characters; a shortened text ends in `…`. */
 export const truncateText = (text: string, most: number): string =>
   text.length <= most ? text : most < 1 ? '' : `${text.slice(0, most - 1)}…`;
+
+/** As `toLocaleString('en')`, whose first call in a process takes 20 ms to load the data of locales. */
+export const withCommas = (value: number): string =>
+  Number.isSafeInteger(value) ? String(value).replaceAll(/\B(?=(\d{3})+$)/g, ',') : value.toLocaleString('en');

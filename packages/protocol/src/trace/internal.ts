@@ -23,7 +23,7 @@ export type {
   SourcePosition,
   TracedGuard,
 } from './app.ts';
-export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
+export { describeEvent, describeState, formatCompact, truncateText, withCommas } from './brief.ts';
 export { chartSources } from './chart-sources.ts';
 export type { TypeNote } from './exact.ts';
 export {

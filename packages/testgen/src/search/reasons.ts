@@ -1,5 +1,5 @@
 import type { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal/trace';
+import { truncateText, withCommas } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { titleOfStimulus } from '../play/play.ts';
 import { type IndexedTransition, relativeStateName, selfAndDescendants } from '../targets/chart-index.ts';
@@ -218,9 +218,6 @@ function neverSo(name: string | undefined, asked: GuardStatistics, outcome: bool
   const often = times === 1 ? 'the one time' : `all ${withCommas(times)} times`;
   return `${what} was ${!outcome} ${often} that it was asked${samples === '' ? '' : `, for example on ${samples}`}`;
 }
-
-/** The first `toLocaleString` of a process would load locale data. */
-const withCommas = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',');
 
 /** Whether a message names exactly this place in the chart, and not one with the same prefix. */
 const isNamed = (place: string, message: string): boolean =>

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { redactValue, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
-import { truncateText } from '@synod/protocol/internal/trace';
+import { truncateText, withCommas } from '@synod/protocol/internal/trace';
 import { stateTitle } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../../properties/explain.ts';
@@ -47,7 +47,7 @@ const withValue = (value: unknown): string => (value === undefined ? '' : ` with
 const nodeTitle = (node: string): string => `${node.includes('/') ? 'the owner of' : 'node'} ${node}`;
 
 export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
-  `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`;
+  `${withCommas(count)} ${count === 1 ? noun : plural}`;
 
 type PathTitle = (path: string) => string;
 
