@@ -242,6 +242,21 @@ describe('a chain of twenty states', () => {
   });
 });
 
+it('gives ELK no edge that must pass many states, and writes it as a row', async () => {
+  const length = 40;
+  const states = Array.from({ length }, (_, at) => {
+    const on = { NEXT: `s${(at + 1) % length}`, NEAR: `s${Math.max(0, at - 2)}`, FAR: `s${(at + 20) % length}` };
+    return [`s${at}`, { on }];
+  });
+  const chart = chartOf(createMachine({ id: 'm', initial: 's0', states: Object.fromEntries(states) }));
+  const counts: number[] = [];
+  const counting: typeof elk = { layout: (graph) => (counts.push(graph.edges?.length ?? 0), elk.layout(graph)) };
+  const drawing = await layoutChart(chart, { elk: counting, measure: estimateTextWidth, detail: 'full' });
+  expect(Math.max(...counts)).toBeLessThanOrEqual(2 * length + 1);
+  expect(drawing.edges.length).toBeGreaterThan(1.9 * length);
+  expectEachTransitionOnce(chart, drawing);
+});
+
 describe('when ELK fails', () => {
   const failing = { layout: () => Promise.reject(new Error('no layout')) };
   it.each(Object.entries(charts))(

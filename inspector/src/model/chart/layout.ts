@@ -11,7 +11,7 @@ import { type LayoutDirection, subgraphOf } from './graph.ts';
 import { layoutOverview } from './overview.ts';
 import type { Size } from './overview-graph.ts';
 import { placeSubgraph } from './place.ts';
-import { edgeRoutesOf, longGroupsIn } from './routes.ts';
+import { edgeRoutesOf, farGroupsIn, longGroupsIn } from './routes.ts';
 import { namesIn } from './rows.ts';
 import { statesIn } from './states.ts';
 import { type MeasureText, truncateName } from './text.ts';
@@ -40,9 +40,10 @@ export async function layoutChart(given: Chart, options: ChartLayoutOptions): Pr
   const names = [...new Set(statesIn(shown.root).flatMap(namesIn))];
   const shorten = (name: string, length?: number) => truncateName(name, length, names);
   const fallbacks = new Map<string, 'sealed' | 'bare'>();
+  const far = farGroupsIn(shown, edgeRoutesOf(shown, fallbacks, [], options.detail));
   let long: readonly string[] = [];
   for (;;) {
-    const routes = edgeRoutesOf(shown, fallbacks, long, options.detail);
+    const routes = edgeRoutesOf(shown, fallbacks, [...far, ...long], options.detail);
     const work: LayoutContext = { ...options, chart, routes, shorten, ratio, folded, failed: [] };
     const { width, height, boxes, edges, dots } = await layoutState(shown.root, work);
     const failed = work.failed.filter((id) => fallbacks.get(id) !== 'bare');

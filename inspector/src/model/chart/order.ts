@@ -35,3 +35,28 @@ export const idsInOrder = (state: ChartState, lines: readonly Link[]): string[] 
   state.id,
   ...childrenOf(state, lines).flatMap((child) => idsInOrder(child, lines)),
 ];
+
+/** Returns how many layers a line must pass: the length of the longest chain of lines, in order, between its ends. */
+export function layerDistancesOf(state: ChartState, lines: readonly Link[]): (line: Link) => number {
+  const places = new Map(idsInOrder(state, lines).map((id, place) => [id, place]));
+  const placesOf = ({ from, to }: Link) =>
+    [from, to].map((id) => places.get(id) ?? 0).sort((a, b) => a - b) as [first: number, last: number];
+  const links = lines
+    .map(placesOf)
+    .filter(([first, last]) => first < last)
+    .sort(([a], [b]) => a - b);
+  const distancesFrom = (start: number) => {
+    const distances = new Map([[start, 0]]);
+    for (const [first, last] of links) {
+      const distance = distances.get(first);
+      if (distance !== undefined) distances.set(last, Math.max(distance + 1, distances.get(last) ?? 0));
+    }
+    return distances;
+  };
+  const known = new Map<number, ReadonlyMap<number, number>>();
+  return (line) => {
+    const [first, last] = placesOf(line);
+    if (!known.has(first)) known.set(first, distancesFrom(first));
+    return known.get(first)?.get(last) ?? 0;
+  };
+}

@@ -2,7 +2,7 @@ import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { ChartDetail, DrawnEdge } from './drawing.ts';
 import { pathToState } from './lookup.ts';
-import { idsInOrder } from './order.ts';
+import { idsInOrder, layerDistancesOf } from './order.ts';
 import { statesIn } from './states.ts';
 
 // Decides which transitions are drawn as edges and which as rows inside a state.
@@ -130,16 +130,36 @@ function spanOf({ points }: DrawnEdge): number {
   return start && end ? Math.hypot((end.x - start.x) / 1.5, end.y - start.y) : 0;
 }
 
-/** Finds the groups with an edge that is too long to follow. Each state keeps the group of its shortest way in. */
+/** Finds the groups with an edge that is too long to follow. */
 export function longGroupsIn(edges: readonly DrawnEdge[], { lines }: ChartRoutes): readonly string[] {
-  if (edges.length <= FEW_EDGES) return [];
   const groups = new Map(lines.map((line) => [keyOf(line), line.group]));
-  const waysIn = edges.filter(({ from, to }) => from !== to).sort((a, b) => spanOf(a) - spanOf(b));
-  return waysIn.flatMap((edge) => {
-    const group = groups.get(keyOf(edge));
-    const shortest = waysIn.find(({ to }) => to === edge.to) ?? edge;
-    return group && spanOf(edge) > MAX_SPAN && group !== groups.get(keyOf(shortest)) ? group : [];
-  });
+  return groupsLongerThan(
+    MAX_SPAN,
+    edges.map((edge) => ({ ...edge, group: groups.get(keyOf(edge)), length: spanOf(edge) })),
+  );
+}
+
+/** An edge past more layers than this is longer than `MAX_SPAN`. */
+const MAX_LAYERS = 12;
+
+/** Finds the groups that are too long in any layout. Routing them takes time that is cubic in the chart's size. */
+export function farGroupsIn(chart: Chart, { lines }: ChartRoutes): readonly string[] {
+  const layersBetween = layerDistancesOf(chart.root, lines);
+  return groupsLongerThan(
+    MAX_LAYERS,
+    lines.map((line) => ({ ...line, length: layersBetween(line) })),
+  );
+}
+
+/** Each state keeps the group of its shortest way in. */
+function groupsLongerThan(
+  most: number,
+  edges: readonly { from: string; to: string; group: string | undefined; length: number }[],
+): readonly string[] {
+  if (edges.length <= FEW_EDGES) return [];
+  const waysIn = edges.filter(({ from, to }) => from !== to).sort((a, b) => a.length - b.length);
+  const shortest = new Map(waysIn.toReversed().map(({ to, group }) => [to, group]));
+  return waysIn.flatMap(({ to, group, length }) => (group && length > most && group !== shortest.get(to) ? group : []));
 }
 
 /** Returns the edge of a transition, if it can have one. No edge crosses the border of a parallel state. */
