@@ -59,20 +59,23 @@ export const isMachine = (logic: unknown): logic is AnyStateMachine =>
   typeof logic === 'object' && logic !== null && 'root' in logic && 'implementations' in logic;
 
 /** The states of a machine in document order. */
-function* nodesOf(node: Node): Generator<Node> {
-  yield node;
-  for (const child of Object.values(node.states)) yield* nodesOf(child);
+function nodesOf(node: Node, all: Node[] = []): readonly Node[] {
+  all.push(node);
+  for (const child of Object.values(node.states)) nodesOf(child, all);
+  return all;
 }
 
 /** Returns a machine's invocations in document order. */
 export const invocationsOf = (machine: AnyStateMachine): readonly Invocation[] =>
-  [...nodesOf(rootOf(machine))].flatMap((node) => {
-    const written = toArray(node.config.invoke) as readonly { readonly src?: unknown }[];
-    return node.invoke.map(({ id, src }, index) => {
-      const given = written[index]?.src;
-      return { id, src, logic: typeof given === 'string' ? machine.implementations.actors[given] : given };
+  nodesOf(rootOf(machine))
+    .filter(({ invoke }) => invoke.length > 0)
+    .flatMap((node) => {
+      const written = toArray(node.config.invoke) as readonly { readonly src?: unknown }[];
+      return node.invoke.map(({ id, src }, index) => {
+        const given = written[index]?.src;
+        return { id, src, logic: typeof given === 'string' ? machine.implementations.actors[given] : given };
+      });
     });
-  });
 
 /** Returns a machine and, recursively, all distinct machines that it invokes or lists in `actors`. */
 export function machineAndDescendants(machine: AnyStateMachine): readonly AnyStateMachine[] {

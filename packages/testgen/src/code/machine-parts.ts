@@ -2,12 +2,13 @@ import { invocationsOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { codeOfLogic } from './actor-code.ts';
 import { type Callable, isCallable } from './source.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 /** Returns a state and all states below it. */
-export const stateNodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
+export const stateNodesOf: (node: AnyStateNode) => readonly AnyStateNode[] = memoizeWeak((node) => [
   node,
   ...Object.values(node.states).flatMap(stateNodesOf),
-];
+]);
 
 /** Returns the inline and the named actions of a machine. */
 export function allActionsOf({ root, implementations }: AnyStateMachine): readonly unknown[] {

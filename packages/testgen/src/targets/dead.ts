@@ -110,11 +110,12 @@ function innerWinnerOver({ transition, source }: IndexedTransition): string | un
 /** Returns this state or an ancestor if an unguarded `always` leaves it immediately. */
 export function transientAncestor(index: ChartIndex, source: IndexedState): IndexedState | undefined {
   return selfAndAncestors(source).find((state) => {
-    const inside = new Set(selfAndDescendants(state));
-    if ([...inside].some((each) => each !== state && (each.state.kind === 'parallel' || hasAlways(each)))) return false;
     const first = state.state.transitions.find(({ kind, guard }) => kind === 'always' && guard === undefined);
     const targets = first ? index.targetsOf(first.ref) : [];
-    return targets.length > 0 && !targets.some((target) => inside.has(target));
+    if (targets.length === 0) return false;
+    const inside = new Set(selfAndDescendants(state));
+    if ([...inside].some((each) => each !== state && (each.state.kind === 'parallel' || hasAlways(each)))) return false;
+    return !targets.some((target) => inside.has(target));
   });
 }
 
