@@ -1,6 +1,7 @@
 import type { Decision } from '@synod/statechart/internal';
 import type { Callable } from '../../code/source.ts';
 import type { ChartPart, SourceLine } from '../../load/chart-source.ts';
+import { entryOf } from '../../values/memoize.ts';
 import type { AppAssumption } from './result.ts';
 
 type Kind = AppAssumption['kind'];
@@ -16,8 +17,7 @@ export class Assumptions {
 
   /** Records a sentence. With `name`, `text` is the title of a list, and has no full stop. */
   add(kind: Kind, text: string, name?: string, place?: AssumedPlace): void {
-    const entry = this.#all.get(text) ?? { kind, names: new Map() };
-    this.#all.set(text, entry);
+    const entry = entryOf(this.#all, text, () => ({ kind, names: new Map() }));
     const key = name === '(inline)' ? place : name;
     if (name !== undefined && !entry.names.has(key)) entry.names.set(key, [name, place]);
   }

@@ -17,8 +17,8 @@ export class WaitingRuns {
       if (this.byWait.size === MAX_INVOKES && !this.byWait.has(wait)) continue;
       const states = entryOf(this.byWait, wait, () => new Map());
       // An invented output must not hide a rejection that leads to the same state.
-      const isRejected = 'fail' in (state.run.step ?? {});
-      if (states.size < MAX_WAITING) entryOf(states, `${isRejected} ${keys.keyOf(state)}`, () => state);
+      const mark = 'fail' in (state.run.step ?? {}) ? 'rejected ' : '';
+      if (states.size < MAX_WAITING) entryOf(states, mark + keys.keyOf(state), () => state);
     }
   }
 }
