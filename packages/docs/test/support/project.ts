@@ -39,7 +39,10 @@ async function install() {
   await mkdir(join(folder, 'dist'));
   await writeFile(join(folder, 'dist/import.js'), 'export default (name) => import(name);');
   await writeFile(join(folder, 'package.json'), MANIFEST);
-  return { folder, commands: commandRunner(pathToFileURL(join(installed, dirname(bin.synod), 'program.chunk.js'))) };
+  return {
+    folder,
+    commands: commandRunner(pathToFileURL(join(installed, dirname(bin.synod), 'command-line.chunk.js'))),
+  };
 }
 
 let installation: ReturnType<typeof install> | undefined;
