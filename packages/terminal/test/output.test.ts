@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { expect, it } from 'vitest';
-import { countWithNoun, EXIT, exitCode, formatTable, shellQuote } from '../src/output.ts';
+import { countWithNoun, EXIT, exitCode, formatCount, formatTable, shellQuote } from '../src/output.ts';
 
 it('the exit status tells invalid input, a failure, an unknown outcome and a missing cluster apart', () => {
   const errors = [
@@ -23,6 +23,13 @@ it('a table aligns its columns, without trailing spaces', () => {
 it('counts have a plural and thousands separators', () => {
   expect([countWithNoun(1, 'test'), countWithNoun(1_200, 'test')]).toEqual(['1 test', '1,200 tests']);
 });
+
+it.each([0, 999, 1_000, -1_234, -123_456, 1_234_567, 2 ** 53, 1e21, Infinity, NaN])(
+  '%d is written as in English',
+  (count) => {
+    expect(formatCount(count)).toBe(count.toLocaleString('en'));
+  },
+);
 
 it('a word is quoted if a shell would interpret it', () => {
   expect(['app.ts#door', '$HOME', "it's"].map(shellQuote)).toEqual(['app.ts#door', "'$HOME'", "'it'\\''s'"]);
