@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { layoutDefects } from '../src/model/chart/defects.ts';
 import type { ChartDetail, Drawing, Point, Rect } from '../src/model/chart/drawing.ts';
+import type { Elk } from '../src/model/chart/elk.ts';
 import { layoutChart } from '../src/model/chart/layout.ts';
 import { statesIn } from '../src/model/chart/states.ts';
 import { estimateTextWidth } from '../src/model/chart/text.ts';
@@ -250,7 +251,13 @@ it('gives ELK no edge that must pass many states, and writes it as a row', async
   });
   const chart = chartOf(createMachine({ id: 'm', initial: 's0', states: Object.fromEntries(states) }));
   const counts: number[] = [];
-  const counting: typeof elk = { layout: (graph) => (counts.push(graph.edges?.length ?? 0), elk.layout(graph)) };
+  const real: Elk = elk;
+  const counting: Elk = {
+    layout(graph) {
+      counts.push(graph.edges?.length ?? 0);
+      return real.layout(graph);
+    },
+  };
   const drawing = await layoutChart(chart, { elk: counting, measure: estimateTextWidth, detail: 'full' });
   expect(Math.max(...counts)).toBeLessThanOrEqual(2 * length + 1);
   expect(drawing.edges.length).toBeGreaterThan(1.9 * length);

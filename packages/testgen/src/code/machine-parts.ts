@@ -1,8 +1,8 @@
 import { invocationsOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { memoizeWeak } from '../values/memoize.ts';
 import { codeOfLogic } from './actor-code.ts';
 import { type Callable, isCallable } from './source.ts';
-import { memoizeWeak } from '../values/memoize.ts';
 
 /** Returns a state and all states below it. */
 export const stateNodesOf: (node: AnyStateNode) => readonly AnyStateNode[] = memoizeWeak((node) => [
