@@ -51,7 +51,7 @@ const BOOKKEEPING = {
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt failedRequests createdBy kinds unclaimed reservation createdAt sameRevisions scan importedAfter erasedAt
-    stranded failuresToSend`,
+    stranded failuresToSend migrations`,
   Correction: 'by tries',
   StrandedRecord: 'running tokens since newer unfit groups failing unnamed',
   ScanRecord: 'code at reported',
