@@ -51,7 +51,10 @@ export const TIME_LENS: FieldLens = {
 
 export const DATE_LENS: FieldLens = {
   forth: (value) => (isNumber(value) || typeof value === 'string' ? new Date(value) : value),
-  back: (value) => (isDate(value) ? [value.getTime(), value, value.toISOString()] : [value]),
+  back(value) {
+    if (!isDate(value)) return [value];
+    return Number.isNaN(value.getTime()) ? [] : [value.getTime(), value, value.toISOString()];
+  },
 };
 
 export const KEYS_LENS: FieldLens = {

@@ -33,8 +33,11 @@ function partsOf(value: unknown, key: string): readonly unknown[] {
   return part === undefined ? [] : [part];
 }
 
+/** Runs no getter, because the object may be a library's prototype, on which a getter throws or stores its result. */
 export const collectionValues = (value: object): readonly unknown[] =>
-  isMap(value) || isSet(value) || Array.isArray(value) ? [...value.values()] : Object.values(value);
+  isMap(value) || isSet(value) || Array.isArray(value)
+    ? [...value.values()]
+    : Object.keys(value).map((key) => Object.getOwnPropertyDescriptor(value, key)?.value);
 
 /** Returns up to `MAX_ELEMENTS` keys of a map or object, indices of an array, or members of a set. */
 export const collectionKeys = (value: unknown): readonly unknown[] => {

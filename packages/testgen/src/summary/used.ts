@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal/values';
+import { isObject, isPlainObject } from '@synod/protocol/internal/values';
 import { hostReadOf, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
@@ -61,11 +61,16 @@ export const namesSenderOf = (functions: readonly unknown[]): boolean =>
   [...nodesOf(functions)].some(([node, fn]) => hostReadOf(outerValueOf(node, fn)) === 'event');
 
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
-export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [
-  ...new Set(
-    [...nodesOf(functions)].map(([node, fn]) => (node.type === 'Literal' ? node.value : outerValueOf(node, fn))),
-  ),
-];
+export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] =>
+  [
+    ...new Set(
+      [...nodesOf(functions)].map(([node, fn]) => (node.type === 'Literal' ? node.value : outerValueOf(node, fn))),
+    ),
+  ].filter((each) => !hasGetters(each));
+
+/** A plain object with getters is no constant. It may be a library's prototype, on which they throw. */
+const hasGetters = (value: unknown): boolean =>
+  isPlainObject(value) && Object.values(Object.getOwnPropertyDescriptors(value)).some(({ get }) => get);
 
 /** Returns the classes of errors that a machine's functions test for with `instanceof`, by name. */
 export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): ReadonlyMap<string, ErrorConstructor> => {
