@@ -36,7 +36,14 @@ function expectAsJiti(importer: string, specifiers: readonly string[]): void {
 
 it.each(PAIRS)('finds the file that jiti finds among %s and %s', (...names) => {
   const folder = appFolder(Object.fromEntries(names.map((name) => [name, ''])));
-  expectAsJiti(join(folder, 'main.ts'), ['./a', './a/', './a.js', './a.mjs', join(folder, 'a'), join(folder, 'a.js')]);
+  const importer = join(folder, 'main.ts');
+  expectAsJiti(importer, ['./a', './a/', './a.mjs', join(folder, 'a')]);
+  // Unlike tsc, jiti does not take a.tsx for a.js.
+  const tsx = names.includes('a.tsx') ? pathToFileURL(join(folder, 'a.tsx')).href : undefined;
+  for (const each of ['./a.js', join(folder, 'a.js')])
+    expect(resolveImport(jiti, each, importer), each).toBe(
+      jiti.esmResolve(each, { parentURL: pathToFileURL(importer), try: true }) ?? tsx,
+    );
 });
 
 it('follows folders, links, manifests and the paths of URLs as jiti does', () => {

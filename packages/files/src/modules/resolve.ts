@@ -6,7 +6,10 @@ import { pathToFileURL } from 'node:url';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { Jiti } from 'jiti';
 
-/** Returns the file that jiti would find for the import of a path. Undefined leaves the import to jiti. */
+/**
+ * Returns the file that jiti would find for the import of a path. Unlike jiti, and like tsc, it also takes `a.tsx` for
+ * `a.js`. Undefined leaves the import to jiti.
+ */
 export function fileOfPath(jiti: Jiti, specifier: string, importer: string): string | undefined {
   if (!/^\.\.?(\/|$)/.test(specifier) && !isAbsolute(specifier)) return undefined;
   const { extensions = [] } = jiti.options;
@@ -15,6 +18,7 @@ export function fileOfPath(jiti: Jiti, specifier: string, importer: string): str
     specifier,
     ...[specifier, `${specifier}/index`].flatMap((stem) => extensions.map((extension) => stem + extension)),
     specifier.replace(/\.([cm]?)j(sx?)$/, '.$1t$2'),
+    specifier.replace(/\.js$/, '.tsx'),
   ].find((each) => unlessThrown(() => statSync(join(folder, each), { throwIfNoEntry: false })?.isFile()));
   // jiti follows no links in a complete absolute path.
   return file === specifier && isAbsolute(file) ? join(file) : file && realpathSync(join(folder, file));
