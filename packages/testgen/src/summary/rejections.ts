@@ -3,6 +3,7 @@
 import { PURE_GLOBALS } from '../code/globals.ts';
 import { type Callable, isCallable, isNative, nodesIn, parseFunction } from '../code/source.ts';
 import { type Call, NEW_INSTANCE } from '../interpreter/effects.ts';
+import type { Fact } from '../interpreter/facts.ts';
 import type { Key } from '../interpreter/place.ts';
 import { BuiltIn, type Scope } from '../interpreter/scope.ts';
 import {
@@ -18,7 +19,8 @@ import {
 } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
-import { hasOwnMethod, isMethodName, mayReject } from './call-models.ts';
+import { hasOwnMethod, isMethodName, isPromiseMethod, mayReject } from './call-models.ts';
+import { needsOtherInput } from './input-conditions.ts';
 import { Reference } from './reference.ts';
 import { isOfActingModule } from './summary.ts';
 import { Collection, referencesIn, Usage } from './usage.ts';
@@ -78,9 +80,19 @@ const MISSING_FIELD: Form = { kind: 'undefined' };
 
 /** Ignores the operations that merely cannot be proved safe, such as reading a field of the input. */
 class EvidenceUsage extends Usage {
+  /** Whether the code has shown a failure, which it may catch and pass on. */
+  hasFailed = false;
+  /** Whether the errors that the current code raises itself do not count. */
+  isExcused = () => false;
+
   override risk(): void {}
 
+  override throw(error: Value): void {
+    if (!this.isExcused()) super.throw(error);
+  }
+
   override fail(): void {
+    this.hasFailed = true;
     super.risk();
   }
 
@@ -98,12 +110,38 @@ const streamsIn = memoizeWeak((fn: Callable): ReadonlySet<SyntaxNode> => {
   return new Set(loops.filter((loop) => loop.await).map(({ right }) => right));
 });
 
-class EvidenceInterpreter extends PromiseInterpreter {
-  readonly #args: readonly unknown[];
+/** Marks code that the input is not known to reach. */
+const OTHER_INPUT: Fact = { name: undefined, excluded: [] };
 
-  constructor(creator: Callable, input: unknown) {
-    super(new EvidenceUsage(creator, argumentOfPromise()));
+class EvidenceInterpreter extends PromiseInterpreter {
+  readonly #usage: EvidenceUsage;
+  readonly #args: readonly unknown[];
+  /** The arguments with which conditions are decided. */
+  readonly #deciding: readonly unknown[] | undefined;
+
+  constructor(creator: Callable, input: unknown, decides = true) {
+    const usage = new EvidenceUsage(creator, argumentOfPromise());
+    super(usage);
+    this.#usage = usage;
     this.#args = [{ input }];
+    this.#deciding = decides ? this.#args : undefined;
+    usage.isExcused = () => !usage.hasFailed && this.facts.includes(OTHER_INPUT);
+  }
+
+  protected override bothSides<TSide, T>(
+    node: { test: SyntaxNode; consequent: TSide; alternate?: TSide },
+    condition: Value,
+    scope: Scope,
+    work: (side: TSide) => T,
+  ): readonly T[] {
+    const factsOf = (outcome: boolean) =>
+      needsOtherInput(node.test, outcome, scope, this.#deciding) ? [OTHER_INPUT] : [];
+    const results = super.bothSides(node, condition, scope, (side) =>
+      this.branch(NOTHING, factsOf(side === node.consequent), () => work(side)),
+    );
+    // If one side of an `if` leaves, the later statements belong to the other.
+    if (results.includes(false as T)) this.facts = [...this.facts, ...factsOf(results[0] !== false)];
+    return results;
   }
 
   /** Code that creates no promise itself must have returned one. */
@@ -120,6 +158,8 @@ class EvidenceInterpreter extends PromiseInterpreter {
   }
 
   override apply(callee: Value, call: Call): Value {
+    if (this.#usage.isExcused() && [...callee.forms].every((form) => isGlobal(form, /^Promise\.reject$/)))
+      return FORMS.data;
     const fails = (each: Reference) => isGlobal(each, PARSERS) || each.resolve().some(isOfActingModule);
     if (referencesIn(callee).some(fails)) this.effects.fail();
     const resolves = [...callee.forms].every((form) => form instanceof BuiltIn || isGlobal(form, /^Promise\.resolve$/));
@@ -127,6 +167,7 @@ class EvidenceInterpreter extends PromiseInterpreter {
   }
 
   protected override callMethod(form: Form, key: Key, call: Call): Value {
+    if (isPromiseMethod(key) && mayReject(valueOfForm(form))) this.#usage.hasFailed = true;
     return either(super.callMethod(form, key, call), this.#mayBeClient(form, key) ? FORMS.code : NOTHING);
   }
 
@@ -143,10 +184,20 @@ class EvidenceInterpreter extends PromiseInterpreter {
 
   protected override evaluate(node: SyntaxNode, scope: Scope): Value {
     if (streamsIn(scope.owner).has(node)) this.effects.fail();
-    return super.evaluate(node, scope);
+    const { rejections } = this.effects;
+    const value = super.evaluate(node, scope);
+    if (this.#usage.isExcused()) this.effects.rejections = rejections;
+    return value;
   }
 }
 
-/** Whether the code throws, rejects, parses, uses files or waits for outside code, and does not catch the error. */
+/**
+ * Whether the code throws, rejects, parses, uses files or waits for outside code, and does not catch the error.
+ * An error of its own under a condition on the input counts only if this input meets the condition.
+ */
 export const showsRejection = (creator: Callable, input: unknown): boolean =>
   new EvidenceInterpreter(creator, input).rejects(creator);
+
+/** Whether it shows a rejection whatever its conditions on the input give. */
+export const alwaysShowsRejection = (creator: Callable, input: unknown): boolean =>
+  new EvidenceInterpreter(creator, input, false).rejects(creator);

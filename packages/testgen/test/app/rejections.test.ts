@@ -53,7 +53,19 @@ describe('a promise without onError', () => {
     ['guess', 'try { await fetch("/"); } catch (error) { foreign(error.response?.data, error.message.length); }'],
     ['guess', 'try { await fetch("/"); } catch (error) { foreign(error.response && error.response.data); }'],
     ['guess', 'throw new Error("Provide this actor")'],
-    ['violated', 'if (!input.user) throw new Error("No user")'],
+    ['guess', 'if (!input.user) throw new Error("No user")'],
+    ['guess', 'const { items } = input; if (items.length === 0 || items.length > 9) throw new Error("Items")'],
+    ['guess', 'if (input.user?.name !== undefined) return 1; throw new Error("No name")'],
+    ['guess', 'if (!foreign(input.user)) throw new Error("Invalid")'],
+    ['guess', 'return input.user ? 1 : Promise.reject("No user")'],
+    ['guess', 'return new Promise((resolve, reject) => { if (!input.user) return reject("No user"); resolve(1); })'],
+    ['violated', 'if (!input.owner) throw new Error("No owner")'],
+    ['violated', 'if (input.user.name !== "Ann") return 1; throw new Error("Ann")'],
+    ['violated', 'return new Promise((resolve, reject) => (input.items.length < 2 ? reject("Few") : resolve(1)))'],
+    ['violated', 'if (Math.random() < 0.5) throw new Error("Unlucky")'],
+    ['violated', 'if (!input.user) throw new Error("No user"); await fetch("/")'],
+    ['violated', 'if (!input.owner) return; try { await fetch("/"); } catch (error) { throw error; }'],
+    ['violated', 'if (!input.owner) return; return fetch("/").catch((error) => { throw error; })'],
     ['violated', 'await foreign()'],
     ['violated', 'return foreign()'],
     ['violated', 'return input.client.get("/")'],
@@ -71,6 +83,24 @@ describe('a promise without onError', () => {
   it('follows its fail cases', async () => {
     const outcomeWith = (fail: string[]) => outcomeOf(loader(DOUBTFUL), { cases: { actors: { job: { fail } } } });
     expect([await outcomeWith([]), await outcomeWith(['no'])]).toEqual(['holds', 'violated']);
+  });
+
+  it('is violated by a later input that meets the condition of its throw', async () => {
+    const src = fromPromise(compile('async ({ input }) => { if (input.isLate) throw new Error("Late"); }'));
+    const call = (isLate: boolean, onDone: string) => ({ invoke: { id: 'job', src, input: { isLate }, onDone } });
+    const states = { first: call(false, 'second'), second: call(true, 'done'), done: {} };
+    expect(await outcomeOf(createMachine({ initial: 'first', states } as never))).toBe('violated');
+  });
+
+  it('is a guess if only an invented value meets the condition of its throw', async () => {
+    const src = fromPromise(compile('async ({ input }) => { if (input.size > 9) throw new Error("Large"); }'));
+    const UPLOAD = [{ guard: compile('({ event }) => event.size === 50 || event.size === 2'), target: 'busy' }];
+    const busy = {
+      invoke: { id: 'job', src, input: compile('({ event }) => ({ size: event.size })'), onDone: 'idle' },
+    };
+    const machine = createMachine({ initial: 'idle', states: { idle: { on: { UPLOAD } }, busy } } as never);
+    expect(await outcomeOf(machine)).toBe('guess');
+    expect(await outcomeOf(machine, { cases: { events: { UPLOAD: [{ size: 50 }] } } })).toBe('violated');
   });
 
   it('does not hide a later promise with the same id', async () => {

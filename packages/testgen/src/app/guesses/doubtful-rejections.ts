@@ -4,22 +4,30 @@ import { codeOfLogic } from '../../code/actor-code.ts';
 import { isCallable } from '../../code/source.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { throwsAtOnce } from '../../summary/actions.ts';
-import { showsRejection } from '../../summary/rejections.ts';
+import { alwaysShowsRejection, showsRejection } from '../../summary/rejections.ts';
 import type { App } from '../model/app.ts';
 import type { AppState } from '../model/state.ts';
 import { lastOf, type TakenRun } from '../search/confirm.ts';
 import type { Guess } from '../search/search.ts';
 import { hasErrorHandler } from '../steps/failing-actors.ts';
 import { titleOfActor } from '../steps/step-payload.ts';
-import { type InventedValue, undescribedValueOf } from './invented-values.ts';
+import {
+  guessOfValue,
+  type InventedValue,
+  inventedValuesOf,
+  isInvented,
+  routeOf,
+  undescribedValueOf,
+  variationsOf,
+} from './invented-values.ts';
+import { examineError } from './run-error.ts';
 
 /** Returns a guess if nothing shows that the promise which fails at the end of a run can do so. */
-export function doubtfulRejectionIn(app: App, run: TakenRun): Guess | undefined {
-  const { step } = lastOf(run);
-  const before = run.at(-2);
-  const rejection = step && before && undeclaredRejectionOf(app, before.state, step);
-  const doubt = rejection && doubtAbout(rejection);
-  if (!rejection || !doubt) return undefined;
+export function doubtfulRejectionIn(app: App, run: TakenRun, message: string): Guess | undefined {
+  const rejection = rejectionAtEndOf(app, run);
+  if (!rejection) return undefined;
+  const doubt = doubtAbout(rejection);
+  if (!doubt) return inventedCauseOf(rejection, app, run, message);
   const { actor, cases } = rejection;
   return {
     text: `a failure of ${titleOfActor(actor)}, ${doubt}; give its errors, or [] for none, as the cases ${cases}`,
@@ -27,9 +35,31 @@ export function doubtfulRejectionIn(app: App, run: TakenRun): Guess | undefined 
     isAssumed: true,
     excludes: (other, state, choice) => {
       const same = undeclaredRejectionOf(other, state, choice);
-      return same?.cases === cases && codeOf(same) === codeOf(rejection);
+      // With another input, the same code may show a rejection.
+      return same?.cases === cases && codeOf(same) === codeOf(rejection) && doubtAbout(same) !== undefined;
     },
   };
+}
+
+function rejectionAtEndOf(app: App, run: TakenRun): InventedValue | undefined {
+  const { step } = lastOf(run);
+  const before = run.at(-2);
+  return step && before && undeclaredRejectionOf(app, before.state, step);
+}
+
+/** Finds an invented value without which the promise's input does not lead its code to the error. */
+function inventedCauseOf(rejection: InventedValue, app: App, run: TakenRun, message: string): Guess | undefined {
+  const code = codeOf(rejection);
+  const { logic, options } = rejection.actor.ref;
+  if (!isCallable(code) || isSqlActor(logic) || alwaysShowsRejection(code, options.input)) return undefined;
+  const error = examineError(app, run, message);
+  for (const source of inventedValuesOf(app, run).filter(({ isLast }) => !isLast))
+    for (const { part, other } of variationsOf(source).filter((each) => isInvented(error, source, each.part))) {
+      const again = source.runWith(part.replace(other));
+      const same = routeOf(again) === routeOf(run) && rejectionAtEndOf(app, again);
+      if (same && doubtAbout(same)) return guessOfValue(source, [part.path]);
+    }
+  return undefined;
 }
 
 /** Cases, a schema, a fake and a handler each declare that a promise can reject. */
