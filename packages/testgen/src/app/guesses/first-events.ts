@@ -9,6 +9,8 @@ import { type AppState, actorsIn } from '../model/state.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from '../search/confirm.ts';
 import { type Guess, tryAppStep } from '../search/search.ts';
 import { allChoices } from '../steps/choices.ts';
+import { inventedValuesOf, isInvented, keepsRoute } from './invented-values.ts';
+import { partAt, partsIn } from './parts.ts';
 import { failureOf, type RunError } from './run-error.ts';
 
 /** An event that can come first, and that sets the field which the failing code misses. */
@@ -43,15 +45,17 @@ function firstEventAfter({ app, run, read }: RunError, beginning: TakenRun, acto
   const leaves = (state: AppState) => nodesIn(start).filter((node) => !nodesIn(state).includes(node));
   const isSet = (state: AppState, path: readonly string[]) =>
     path.reduce(tryReadProperty, snapshotIn(state)?.context) != null;
+  const nulls = partsIn(snapshotIn(start)?.context).flatMap(({ path, value }) =>
+    value === null ? [path.split('.').slice(1)] : [],
+  );
   const typeOf = (step?: AppStep) => (step && 'send' in step && (step.to ?? '') === actor ? step.send.type : undefined);
   const starts = allChoices(app, start).flatMap((step) => tryAppStep(app, start, step).taken ?? []);
   const exits = starts.filter(({ state, isFatal }) => !isFatal && leaves(state).length > 0);
   for (const { step, state, isFatal } of new Set([...exits, ...starts])) {
     const type = typeOf(step);
     if (isFatal || !step || type === undefined || stepsOf(run).some((each) => typeOf(each) === type)) continue;
-    const paths = read?.unsetField
-      ? [read.unsetField]
-      : Object.keys(asRecord(snapshotIn(state)?.context)).map((key) => [key]);
+    const keys = Object.keys(asRecord(snapshotIn(state)?.context)).map((key) => [key]);
+    const paths = read?.unsetField ? [read.unsetField] : [...keys, ...nulls];
     const path = paths.find((each) => isSet(state, each) && !run.some((taken) => isSet(taken.state, each)));
     const again = path && followSteps(app, start.input, stepsOf(run).toSpliced(beginning.length - 1, 0, step));
     if (!again || failureOf(again) === failureOf(run) || (!read?.unsetField && again.length <= run.length)) continue;
@@ -70,9 +74,24 @@ function firstEventAfter({ app, run, read }: RunError, beginning: TakenRun, acto
   return undefined;
 }
 
+/** Whether a timer fires in the run whose delay comes from invented numbers. The real one may leave time for an event. */
+function hasInventedDelay(error: RunError): boolean {
+  const delaysIn = (run: TakenRun) =>
+    run.slice(1).map(({ timing }, at) => run[at]?.state.zone.deadlines[timing.fires ?? -1]?.delayMs);
+  const delays = delaysIn(error.run);
+  if (delays.every((each) => each === undefined)) return false;
+  return inventedValuesOf(error.app, error.run).some((source) => {
+    const larger = partsIn(source.value)
+      .filter((part) => typeof part.value === 'number' && isInvented(error, source, part))
+      .reduce((whole, { path, value }) => partAt(whole, path)?.replace(Number(value) + 1000) ?? whole, source.value);
+    const again = source.runWith(larger);
+    return keepsRoute(error.run, again) && delaysIn(again).some((each, at) => each !== delays[at]);
+  });
+}
+
 export function guessOfFirstEvent(error: RunError): Guess | undefined {
   const first = givenIn(error.app) ? undefined : firstEventOf(error);
-  if (!first?.isAwaited) return undefined;
+  if (!first || !(first.isAwaited || hasInventedDelay(error))) return undefined;
   return {
     text: `an event before ${first.type}, which sets "${first.field}"; ${first.advice}, or [] if any event can come first`,
     cases: 'firstEvents',

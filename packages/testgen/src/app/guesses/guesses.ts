@@ -22,7 +22,7 @@ import { guessOfRequest } from './requests.ts';
 import { examineError, type RunError } from './run-error.ts';
 import { guessOfSender } from './sender-guesses.ts';
 import { guessOfService, missingServiceIn } from './services.ts';
-import { missingActorIn, standInStateIn } from './stand-ins.ts';
+import { failureForParentIn, missingActorIn, standInStateIn } from './stand-ins.ts';
 import { guessOfUnresolvedType } from './unresolved-types.ts';
 import { missingActionIn, unsetVariableIn } from './unset-state.ts';
 
@@ -42,7 +42,8 @@ export function guessOf(app: App, suspect: Suspect): Guess | undefined {
 function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefined {
   const name = actorNameIn(app, run);
   if (name) return name;
-  if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled)) return doubtfulRejectionIn(app, run);
+  if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled))
+    return doubtfulRejectionIn(app, run, suspect.violation.message);
   const error = examineError(app, run, suspect.violation.message);
   const ofSetUp = unsetVariableIn(error) ?? guessOfFirstEvent(error) ?? missingServiceIn(app, suspect, run);
   if (ofSetUp) return ofSetUp;
@@ -55,7 +56,8 @@ function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefi
     unfitValueIn(error) ??
     chosenGuardIn(run) ??
     standInStateIn(app, run, error.message) ??
-    missingActionIn(error);
+    missingActionIn(error) ??
+    failureForParentIn(error);
   // Code that throws on purpose states what it assumes.
   return guess && error.isDeliberate ? { ...guess, isAssumed: true } : guess;
 }

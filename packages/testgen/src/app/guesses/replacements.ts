@@ -40,7 +40,7 @@ const MAX_KEYED_PARTS = 8;
 
 /** Tries the value of the last step, or else the earlier ones. Each kind of replacement has its own limit on work. */
 export function replacementIn(error: RunError, steps: 'last' | 'earlier'): Guess | undefined {
-  for (const find of [formatIn, sampleIn, danglingIdIn, untypedPartIn, keyIn])
+  for (const find of [formatIn, sampleIn, danglingIdIn, untypedPartIn, absentFieldIn, keyIn])
     for (const source of doubtfulValuesOf(error).filter(({ isLast }) => isLast === (steps === 'last'))) {
       const guess = find(error, source);
       if (guess) return guess;
@@ -168,6 +168,22 @@ function untypedPartIn(error: RunError, source: InventedSource): Guess | undefin
       passes({ ...filled, ...(adds && asRecord(part.value)) }, adds) ||
       others.some((other) => passes(other, error.isWrongKind));
     if (isCause) return guessOfValue(source, [part.path]);
+  }
+  return undefined;
+}
+
+/** Tries each field that code names, and that both an untyped input and the first context lack. */
+function absentFieldIn(error: RunError, source: InventedSource): Guess | undefined {
+  const { field, shape, value, state } = source;
+  if (field !== 'input' || error.run.length === 1 || !error.message.includes('undefined')) return undefined;
+  const keys = new Set(error.app.rootsAndSpawned.flatMap((each) => [...membersUsedBy(each)]));
+  const withField = (given: unknown, key: string, part: unknown) => ({ [key]: part, ...asRecord(given) });
+  for (const key of keys) {
+    const part = partAt(value ?? {}, `.${key}`);
+    if (!part || part.value !== undefined || !isUntyped(shape, part)) continue;
+    if (contextsOf(state).some((context) => tryReadProperty(context, key) !== undefined)) continue;
+    const other = [[], {}].find((each) => passesWith(error, source, withField(value, key, each), !Array.isArray(each)));
+    if (other) return guessOfValue(source, [part.path], (given) => [withField(given, key, other)]);
   }
   return undefined;
 }

@@ -8,6 +8,7 @@ import { followSteps, lastOf, stepsOf, type TakenRun } from '../search/confirm.t
 import type { Guess, Suspect } from '../search/search.ts';
 import { hasUndescribedInput, inventedValuesOf, variationsOf } from './invented-values.ts';
 import { partAt, partsIn } from './parts.ts';
+import type { RunError } from './run-error.ts';
 
 const actorsInInputsOf = memoizeWeak(({ inputs }: App) =>
   [...inputs.values()].flat().flatMap((input) => partsIn(input).filter(({ value }) => value instanceof ActorStandIn)),
@@ -38,6 +39,18 @@ export function standInStateIn(app: App, run: TakenRun, message: string): Guess 
   if (read.length === 0 || (read.length === earlier.length && !message.includes('undefined'))) return undefined;
   return {
     text: `the state of ${read.at(-1)}, which is a stand-in; check the machine that starts both`,
+    isAssumed: true,
+  };
+}
+
+/** Recognises a `throw` on entering a top-level final state, with which a machine reports a failure to its parent. */
+export function failureForParentIn({ app, run, isDeliberate }: RunError): Guess | undefined {
+  if (!isDeliberate || app.options.deploy) return undefined;
+  const place = lastOf(run).members.find(({ failure }) => failure)?.failure?.place;
+  const isPlace = (id: string) => place === `The output of ${id}` || place?.endsWith(` of the entry of ${id}`);
+  if (!Object.values(app.machine.states).some(({ type, id }) => type === 'final' && isPlace(id))) return undefined;
+  return {
+    text: 'no parent that handles the error of its final state; check the machine that invokes this one',
     isAssumed: true,
   };
 }
