@@ -1,8 +1,12 @@
 import { invocationsOf, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../../code/machine-parts.ts';
+import { machineOrigins } from '../../load/origin.ts';
+import { traceDecision } from '../../payloads/decisions/trace.ts';
 import { chartIndexOf, type IndexedTransition, idsOf } from '../../targets/chart-index.ts';
+import { recordStubCalls } from '../../values/returns.ts';
 import type { App } from '../model/app.ts';
+import type { DecisionRecord } from '../model/decisions.ts';
 import { statesBelow, untakenTitle } from '../model/reach.ts';
 import type { Gap } from './accepted-gaps.ts';
 
@@ -23,11 +27,19 @@ export function closedGuardsOf(app: App) {
       if (guards.length === 0) return [];
       const neverPasses = guards.some(([{ place }, { outcomes }]) => place === ref && outcomes.has(false));
       const missing = unsampled.find(({ decision }) => guards.some(([each]) => each === decision));
+      const cause = missing?.text ?? guards.map(([, record]) => outcomeBehindStub(app, record)).find(Boolean);
       const title = untakenTitle(machine, untaken, machines);
       const hidden = statesBehind(app, machine, untaken);
-      return { machine, ref, title, hidden, neverPasses, cause: missing?.text, keys: missing?.keys ?? [] };
+      return { machine, ref, title, hidden, neverPasses, cause, keys: missing?.keys ?? [] };
     }),
   );
+}
+
+/** Names the outcome that a guard lacks, if it calls an inferred argument of a factory, which has only one result. */
+function outcomeBehindStub({ machine, options }: App, { first, outcomes }: DecisionRecord): string | undefined {
+  if (!machineOrigins.get(machine)?.isFactory || options.cases?.inputs) return undefined;
+  if (recordStubCalls(() => traceDecision(first)).size === 0) return undefined;
+  return `the guard ${outcomes.has(false)}, because it calls an inferred argument (export a machine with real arguments)`;
 }
 
 /** Returns a gap if most states lie behind guards that another sample might open. */
