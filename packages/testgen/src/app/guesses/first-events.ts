@@ -74,7 +74,7 @@ function firstEventAfter({ app, run, read }: RunError, beginning: TakenRun, acto
   return undefined;
 }
 
-/** Whether a timer fires in the run whose delay comes from invented numbers. The real one may leave time for an event. */
+/** Whether the run fires a timer whose delay is invented. The real delay may leave time for an event. */
 function hasInventedDelay(error: RunError): boolean {
   const delaysIn = (run: TakenRun) =>
     run.slice(1).map(({ timing }, at) => run[at]?.state.zone.deadlines[timing.fires ?? -1]?.delayMs);
