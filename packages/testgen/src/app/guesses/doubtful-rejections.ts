@@ -13,6 +13,7 @@ import { hasErrorHandler } from '../steps/failing-actors.ts';
 import { titleOfActor } from '../steps/step-payload.ts';
 import {
   guessOfValue,
+  type InventedSource,
   type InventedValue,
   inventedValuesOf,
   isInvented,
@@ -20,6 +21,7 @@ import {
   undescribedValueOf,
   variationsOf,
 } from './invented-values.ts';
+import { isUntyped, partsIn, withUsedFields } from './parts.ts';
 import { examineError } from './run-error.ts';
 
 /** Returns a guess if nothing shows that the promise which fails at the end of a run can do so. */
@@ -53,8 +55,13 @@ function inventedCauseOf(rejection: InventedValue, app: App, run: TakenRun, mess
   const { logic, options } = rejection.actor.ref;
   if (!isCallable(code) || isSqlActor(logic) || alwaysShowsRejection(code, options.input)) return undefined;
   const error = examineError(app, run, message);
+  const filled = withUsedFields(app);
+  const changesOf = (source: InventedSource) => [
+    ...partsIn(source.value).flatMap((part) => (isUntyped(source.shape, part) ? { part, other: filled } : [])),
+    ...variationsOf(source),
+  ];
   for (const source of inventedValuesOf(app, run).filter(({ isLast }) => !isLast))
-    for (const { part, other } of variationsOf(source).filter((each) => isInvented(error, source, each.part))) {
+    for (const { part, other } of changesOf(source).filter((each) => isInvented(error, source, each.part))) {
       const again = source.runWith(part.replace(other));
       const same = routeOf(again) === routeOf(run) && rejectionAtEndOf(app, again);
       if (same && doubtAbout(same)) return guessOfValue(source, [part.path]);

@@ -8,6 +8,7 @@ import { type TypeShape, UNKNOWN_SHAPE } from '../../payloads/types/shape.ts';
 import { namedPartAt, namedPartsOf, type Part } from '../../payloads/vary.ts';
 import { Reference } from '../../summary/reference.ts';
 import { summaryOf } from '../../summary/summary.ts';
+import { membersUsedBy } from '../../summary/used.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import type { App } from '../model/app.ts';
 import { type AppState, actorsIn } from '../model/state.ts';
@@ -46,6 +47,10 @@ export function isListed(shape: TypeShape | undefined, part: Part): boolean {
 
 export const isUntyped = (shape: TypeShape | undefined, part: Part): boolean =>
   typesOf(shape, part).every(({ kind }) => kind === 'unknown');
+
+/** Returns a value for an untyped part, which has each field that the app's code names. */
+export const withUsedFields = ({ rootsAndSpawned }: App): object =>
+  Object.fromEntries(rootsAndSpawned.flatMap((each) => [...membersUsedBy(each)]).map((key) => [key, {}]));
 
 /** Whether a part has no type, or may be any text. */
 export const isOpen = (shape: TypeShape | undefined, part: Part): boolean =>

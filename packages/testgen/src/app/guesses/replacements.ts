@@ -23,7 +23,7 @@ import {
   variationsOf,
   withKnownKey,
 } from './invented-values.ts';
-import { isDeclared, isUntyped, keysIn, partAt, partsIn, typesOf } from './parts.ts';
+import { isDeclared, isUntyped, keysIn, partAt, partsIn, typesOf, withUsedFields } from './parts.ts';
 import { failureOf, type RunError } from './run-error.ts';
 
 /** JavaScript's errors for a text that lacks a format, each with a text that has it. */
@@ -150,8 +150,7 @@ function untypedPartIn(error: RunError, source: InventedSource): Guess | undefin
     return [...keys].flatMap((key) => partAt(value, `${part.path}.${key}`) ?? []);
   });
   const outermost = partsIn(value).filter(({ path }) => path.split('.').length <= (type === undefined ? 1 : 2));
-  const machines = error.app.rootsAndSpawned;
-  const filled = Object.fromEntries(machines.flatMap((each) => [...membersUsedBy(each)]).map((key) => [key, {}]));
+  const filled = withUsedFields(error.app);
   const absent = source.isLast || error.isWrongKind ? [undefined] : [];
   for (const part of [...outermost.filter((each) => isUntyped(shape, each)), ...fields]) {
     if (part.path === '.type' && type !== undefined) continue;
