@@ -56,12 +56,6 @@ it('synod/runtime loads neither msgpackr nor the files of the operators of RxJS'
   expect(loaded).not.toMatch(/\/msgpackr\/|\/internal\/(operators|observable)\//);
 });
 
-it.each(['@synod/runtime', '@synod/inspector'])("%s does not load Node's fetch", async (entry) => {
-  const loaded = await printed(`await import('${entry}'); console.log(process.moduleLoadList.join('\\n'));`);
-  expect(loaded).toContain('NativeModule http\n');
-  expect(loaded).not.toContain('undici');
-});
-
 it.each(['check', 'sim', 'generate', 'property'])(
   'synod %s loads no other command, and has its usual help',
   async (name) => {

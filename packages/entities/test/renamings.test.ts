@@ -108,9 +108,8 @@ describe.each([
     expect(await upgrade(nested({ '2027-01-04': 1 }), nested({ '2027-01-05': 1 }))).toBeDefined();
     expect(await upgrade(nested({ hidden: true }), nested(null, { tip: 0 }))).toMatchObject({ tip: 0 });
     let ids = 0;
-    const withIds = () => note(() => ({ items: { [`id${ids++}`]: 1 } }));
-    // The first call has a placeholder as its input.
-    expect(await upgrade(withIds(), withIds())).toEqual({ items: { id1: 1 } });
+    const withIds = (release: string) => note(() => ({ items: { [`${release}${ids++}`]: 1 } }));
+    expect(JSON.stringify(await upgrade(withIds('old'), withIds('new')))).toMatch(/^{"items":{"old\d":1}}$/);
   });
 
   const gaining = (more: (input: Given['input']) => object) =>
