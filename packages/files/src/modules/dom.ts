@@ -70,7 +70,7 @@ export function removeEmptyLocalStorage(): void {
   if (isEmpty) Reflect.deleteProperty(globalThis, 'localStorage');
 }
 
-/** What XState passes to a function. A global of such a name would only hide that the function has not taken it. */
+/** The arguments that XState passes. A global of such a name would hide that a function has not taken one. */
 const ARGUMENTS = ['event', 'context', 'input', 'params', 'spawn', 'enqueue'];
 
 /** Returns the global whose absence caused an error. */

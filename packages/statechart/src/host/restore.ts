@@ -82,7 +82,7 @@ export interface RestoreResult {
   readonly migrationsAt: (storedPath: ActorIdPath) => readonly Migration[];
   /** The context fields of an actor that have got their initial values. */
   readonly addedFieldsAt: (storedPath: ActorIdPath) => readonly string[];
-  /** Those that have got the defaults of a schema. */
+  /** The context fields of an actor that have got the defaults of a schema. */
   readonly defaultsAt: (storedPath: ActorIdPath) => readonly string[];
   /** Sets the timers, and takes the first step. */
   start(): StepTransaction;
