@@ -76,6 +76,19 @@ describe.each([
     expect(t.logs).toMatchObject([{ code: 'ENTITY_ACTOR_WRAPPED', text: expect.stringContaining('"charge"') }]);
   });
 
+  it("runs the app's changed copy of XState's start as it is written", async () => {
+    const charge = vi.fn(async () => 1);
+    const start = (state, { self, system, emit }) => {
+      const { signal } = new AbortController();
+      void Promise.resolve(charge({ input: state.input, signal, emit, payer: self._parent })).then((data) => {
+        if (self.getSnapshot().status === 'active') system._relay(self, self, { type: 'xstate.promise.resolve', data });
+      });
+    };
+    const { snapshot } = await run({ ...xstate.fromPromise(charge), start }, { onDone: 'ended' });
+    expect(snapshot?.value).toBe('ended');
+    expect(charge.mock.calls).toEqual([[expect.objectContaining({ payer: expect.anything() })]]);
+  });
+
   it('gives a reducer only the event of its unloading, and warns of no observable', async () => {
     const reducer = vi.fn((state: number, _event: { type: string }) => state);
     const silent = () => ({ subscribe: () => ({ unsubscribe() {} }) });

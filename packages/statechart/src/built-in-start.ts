@@ -10,12 +10,20 @@ const PROPERTIES = {
   observable: ['_subscription', 'subscribe', 'complete', 'input', 'emit', '_relay'],
 } as const;
 
+/** A host replaces the first two, which read only this besides. A changed copy that reads more counts as the app's. */
+const ALSO_READ = ['self', 'system', 'status', 'set', 'add', 'delete'];
+
 type BuiltInKind = keyof typeof PROPERTIES;
 
+const textOf = (code: unknown): string => (typeof code === 'function' ? Function.prototype.toString.call(code) : '');
+
 function usesAll(code: unknown, properties: readonly string[]): boolean {
-  const words = new Set(typeof code === 'function' ? Function.prototype.toString.call(code).match(/\w+/g) : []);
+  const words = new Set(textOf(code).match(/\w+/g));
   return properties.every((property) => words.has(property));
 }
+
+const readsOnly = (code: unknown, properties: readonly string[]): boolean =>
+  (textOf(code).match(/(?<=[^.]\.)\w+/g) ?? []).every((name) => properties.includes(name) || ALSO_READ.includes(name));
 
 /**
  * Says which of XState's functions has made the `start` of a logic, in any copy of XState.
@@ -23,9 +31,11 @@ function usesAll(code: unknown, properties: readonly string[]): boolean {
  */
 export function builtInStartOf({ config, start }: AnyActorLogic): BuiltInKind | undefined {
   if (typeof config !== 'function') return undefined;
-  return (Object.keys(PROPERTIES) as BuiltInKind[]).find((kind) => usesAll(start, PROPERTIES[kind]));
+  return (Object.keys(PROPERTIES) as BuiltInKind[]).find(
+    (kind) => usesAll(start, PROPERTIES[kind]) && (kind === 'observable' || readsOnly(start, PROPERTIES[kind])),
+  );
 }
 
 /** Whether the `transition` of a logic is the one that `fromCallback` has made. */
 export const hasCallbackTransition = ({ transition }: AnyActorLogic): boolean =>
-  usesAll(transition, ['receivers', 'dispose', 'clear', 'forEach']);
+  usesAll(transition, ['receivers', 'dispose', 'forEach']);
