@@ -123,8 +123,11 @@ export class Work {
   }
 
   addWrite(writer: string): string {
-    const write = `${writer}.${writeId()}`;
-    this.#writes = [...this.#writes.filter((each) => !each.startsWith(`${writer}.`)), write].slice(-MAX_WRITERS);
+    const prefix = `${writer}.`;
+    const write = prefix + writeId();
+    const writes = this.#writes.filter((each) => !each.startsWith(prefix));
+    if (writes.push(write) > MAX_WRITERS) writes.shift();
+    this.#writes = writes;
     return write;
   }
 
@@ -143,7 +146,7 @@ export class Work {
 
   /** `pathOf` gives the path of an actor in the record. @throws SynodError `NOT_SERIALISABLE`. */
   toRecord(name: string, pathOf: (actor: InternalActor) => readonly string[] | undefined): WorkRecord {
-    const runs = Array.from(this.runs, ([actor, { result, ...run }]) => ({
+    const runs = [...this.runs].map(([actor, { result, ...run }]) => ({
       ...run,
       path: pathOf(actor) ?? [],
       result: result && { output: new StorageEncoder(name, () => undefined).value(result.output, 'output') },

@@ -104,7 +104,8 @@ function isJson(value: unknown): boolean {
 
 function partToJson(part: unknown, key: Path[number], types: TypedPlace[], path: Path): unknown {
   if (typeof part === 'string') return textToJson(part, path);
-  if (typeof part === 'boolean' || Number.isFinite(part) || (key === 'context' && isJson(part))) return part;
+  if (typeof part === 'boolean' || Number.isFinite(part)) return part;
+  if ((key === 'context' || path[0] !== 'snapshot') && isJson(part)) return part;
   path.push(key);
   const converted = toJsonValue(part, types, path);
   path.pop();
