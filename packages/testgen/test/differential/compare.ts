@@ -1,4 +1,4 @@
-import { App } from '../../src/app/model/app.ts';
+import { App, type AppHooks } from '../../src/app/model/app.ts';
 import type { AppOptions, AppProperty, AppSnapshot } from '../../src/app/model/options.ts';
 import { searchApp } from '../../src/check/check.ts';
 import type { MachineProperty } from '../../src/properties/property.ts';
@@ -64,7 +64,7 @@ export const LITTLE_WORK = {
   all: 100_000,
 };
 
-async function search(subject: Subject, options: AppOptions) {
+async function search(subject: Subject, options: AppOptions, hooks?: AppHooks) {
   const { plan, machine } = subject;
   const given = {
     cases: casesOf(subject),
@@ -72,7 +72,7 @@ async function search(subject: Subject, options: AppOptions) {
     maxStates: 200,
     ...plan.options,
   };
-  const result = await searchApp(new App(machine, { ...given, ...options }), LITTLE_WORK);
+  const result = await searchApp(new App(machine, { ...given, ...options }, hooks), LITTLE_WORK);
   return { ...result, verdicts: new Map(result.properties.map(({ name, verdict }) => [name, verdict])) };
 }
 
@@ -106,7 +106,19 @@ function recorder(subject: Subject) {
     { name: 'Records steps', kind: 'step', holds: (before, after, step) => onStep(before, after, step as Move) },
     { name: 'Records starts', kind: 'always', holds: onState },
   ];
-  return { run, properties: [...properties, ...propertiesOf(subject)] };
+  let end: { readonly past: object; readonly length: number } | undefined;
+  // A search may start in an earlier state of the run, which a property cannot tell from the last one if both have the
+  // same value. The hook comes after the properties, so it takes such a step back.
+  const hooks: AppHooks = {
+    onStep(before, { step, state }) {
+      if (step && end && before.run !== end.past) {
+        run.length = end.length;
+        hasEnded = true;
+      }
+      end = { past: state.run, length: run.length };
+    },
+  };
+  return { run, hooks, properties: [...properties, ...propertiesOf(subject)] };
 }
 
 function falseAlarms(plan: Plan, oracle: Oracle, failures: readonly Failure[]): string[] {
@@ -215,15 +227,13 @@ async function sim(given: Subject, oracle: Oracle): Promise<Comparison> {
   // Shrinking a stuck run is slow, so each machine gets every second rule.
   const plan = { ...given.plan, rules: given.plan.rules.filter((_, index) => (index + given.plan.seed) % 2 === 0) };
   const subject = { ...given, plan };
-  const { run, properties } = recorder(subject);
+  const { run, hooks, properties } = recorder(subject);
   const seeds = { from: plan.seed, to: plan.seed };
-  const result = await search(subject, {
-    properties,
-    seeds,
-    maxDepth: RUN_LENGTH,
-    outside: outsideOf(plan),
-    ignore: [],
-  });
+  const result = await search(
+    subject,
+    { properties, seeds, maxDepth: RUN_LENGTH, outside: outsideOf(plan), ignore: [] },
+    hooks,
+  );
   const { verdicts, failures } = result;
   // No property sees the error that ends a run, so the recorder cannot tell that run from the searches after it.
   const misses = failures.some(({ kind }) => kind === 'error')

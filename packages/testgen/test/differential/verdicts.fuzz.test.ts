@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runCampaign } from './campaign.ts';
 import { checkInStages, TOOLS } from './compare.ts';
 import { DATA } from './data.ts';
@@ -14,7 +14,8 @@ import { narrowPlan, READERS } from './narrow-plan.ts';
 import { type Edge, Oracle } from './oracle.ts';
 import { PAYLOADS } from './payloads.ts';
 import { FEATURES, OPTIONS, type Plan, randomPlan, sourceOf } from './plan.ts';
-import { RULES } from './rules.ts';
+import { untimed } from './readings.ts';
+import { type Move, RULES } from './rules.ts';
 import { compareSpellings, ROLES, randomSpellings } from './spellings.ts';
 
 /** Lists the ingredients of a plan that have an effect in a real step. */
@@ -81,6 +82,18 @@ it('check, sim and property agree with real runs of random machines', { tags: 'e
     compare: compareTools,
   }),
 );
+
+it.each([724670065, 724670312])('tells a run of sim from the searches that follow it, for seed %i', async (seed) => {
+  expect((await compareTools(randomPlan(seed))).faults).toEqual([]);
+});
+
+it('knows from real runs that a promise whose state is not entered again fails only once', async () => {
+  const plan = randomPlan(724670065);
+  const oracle = await Oracle.of(subjectOf(plan));
+  const read = (moves: Move[]) => moves.map((move) => untimed(plan, oracle, move));
+  expect(oracle.judge(undefined, read([{ fail: 'load' }, { wait: 0 }]))).toEqual(['passes']);
+  expect(oracle.judge(undefined, read([{ fail: 'load' }, { wait: 0 }, { fail: 'load' }]))).toEqual([]);
+});
 
 it('the stages of a check without limits agree with real runs', () =>
   runCampaign({
