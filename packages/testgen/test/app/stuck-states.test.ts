@@ -98,6 +98,9 @@ const routed = (routing: object, on: object = { ADMIN: enter('admin'), GUEST: en
   states: { door: { on }, routing: { id: 'routing', ...routing } },
   ...root,
 });
+const choice = (root: object, on?: object) => routed({ always: is('admin') }, on, root);
+const RESET = { RESET: '.door' };
+const promote = assign({ role: 'admin' });
 
 it.each<[string, object]>([
   ['an onDone without a target', handlers({ onDone: store, onError: 'idle' })],
@@ -116,6 +119,12 @@ it.each<[string, object]>([
   ['eventless exits and other work', routed({ always: is('admin'), on: { NOTE: store } })],
   ['eventless exits of a region', { type: 'parallel', states: { main: routed({ always: is('admin') }), side: {} } }],
   ['an exit on an event', routed({ on: { GO: is('admin'), NOTE: store } })],
+  ['an exit of the root', choice({ on: RESET })],
+  ['a guarded exit of the root', choice({ on: { RESET: { guard: hasTries, target: '.door' } } })],
+  [
+    'an exit of its parent',
+    { initial: 'main', states: { main: choice({ on: { QUIT: 'end' } }), end: { type: 'final' } } },
+  ],
   ['a timer', routed({ after: { 5: is('admin') } })],
   ['a callback', routed({ invoke: { src: fromCallback(() => {}) }, always: is('admin') })],
   ['a final substate', routed({ initial: 'end', states: { end: { type: 'final' } }, onDone: is('admin') })],
@@ -128,7 +137,23 @@ it.each<[string, object]>([
 
 it.each<[string, object, boolean?]>([
   ['no exit', routed({ on: { NOTE: store } })],
-  ['an exit of the root', routed({ always: is('admin') }, undefined, { on: { RESET: '.door' } })],
+  ['an exit of the root and a choice that always passes', choice({ on: RESET }, { ADMIN: enter('admin') })],
+  ['an event of the root that opens the guard', choice({ on: { ...RESET, UP: { actions: promote } } })],
+  [
+    'an event of the root that enters the choice again',
+    choice({ on: { ...RESET, UP: { target: '.routing', actions: promote } } }),
+  ],
+  ['a timer of its parent', { initial: 'main', states: { main: choice({ on: RESET, after: { 5: 'end' } }), end: {} } }],
+  [
+    'an exit of the root beside other work',
+    routed({ always: is('admin'), on: { NOTE: store } }, undefined, { on: RESET }),
+  ],
+  ['an exit of the root for a region', { type: 'parallel', states: { main: choice({ on: RESET }), side: {} } }],
+  [
+    'an exit of the root and an invented value',
+    choice({ on: RESET }, { AS: enter(({ event }: Args) => event.role) }),
+    true,
+  ],
   [
     'an event that opens the guard',
     routed({ always: is('admin'), on: { UP: { actions: assign({ role: 'admin' }) } } }),

@@ -1,4 +1,4 @@
-// Finds the states that may be stuck: their actor has ended, or all of their exits have guards.
+// Finds the states that may be stuck: their actor has ended, or their exits have guards.
 // It reads only the chart and the running actors.
 import { activeStates, type PureActorState, parentOf } from '@synod/statechart/internal';
 import type { AnyStateNode, AnyTransitionDefinition } from 'xstate';
@@ -17,6 +17,8 @@ export interface Wait {
   readonly invoke?: AnyStateNode['invoke'][number];
   /** Whether the chart shows that the machine must not stay. Otherwise the state may be a view, or an intended end. */
   readonly mustLeave: boolean;
+  /** Whether the state only chooses by `always`, and an outer state's handler can interrupt it. That is no way on. */
+  readonly isInterruptible?: boolean;
 }
 
 /** An active state that waits. */
@@ -73,6 +75,13 @@ function waitForGuardsOf(node: AnyStateNode): Wait | undefined {
     ({ eventType }) => !eventType || (exits.length > 1 && eventType.startsWith('xstate.after.')),
   );
   const mustLeave = isChoice && owner.invoke.length === 0 && !isInRegion(node);
+  const isInterruptible =
+    node.type === 'atomic' &&
+    node.invoke.length === 0 &&
+    !isInRegion(node) &&
+    transitionsOf(node).every(({ eventType, guard }) => !eventType && guard) &&
+    exits.some(({ eventType }) => eventType && !eventType.startsWith('xstate.'));
+  if (isInterruptible) return { node, owner, mustLeave: false, isInterruptible };
   return exits.every(({ guard }) => guard) ? { node, owner, mustLeave } : undefined;
 }
 

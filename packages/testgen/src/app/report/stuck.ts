@@ -4,6 +4,7 @@ import { minimiseSteps } from '../../explore/minimise.ts';
 import { stepsTo } from '../../explore/search.ts';
 import { explainProperty } from '../../properties/explain.ts';
 import type { MachineViolation } from '../../properties/property.ts';
+import { causeOf } from '../../steps/app-step.ts';
 import { chartIndexOf } from '../../targets/chart-index.ts';
 import { distinctByValue } from '../../values/identity.ts';
 import { Budget } from '../../world/work.ts';
@@ -98,10 +99,12 @@ export function findStuckStates(
   return { failures, findings: [...findings, ...others] };
 }
 
-function violationOf({ node, invoke }: Wait): MachineViolation {
+function violationOf({ node, invoke, isInterruptible }: Wait): MachineViolation {
   const actor = typeof invoke?.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
   const cause = invoke ? `after its actor${actor} has ended` : 'after this run, because no guard of its exits can pass';
-  const message = `Nothing leaves the state ${stateTitle(node.id)} ${cause}.`;
+  const message = isInterruptible
+    ? `No guard of the state ${stateTitle(node.id)} can pass after this run, so it stays unless an outer state's handler interrupts it.`
+    : `Nothing leaves the state ${stateTitle(node.id)} ${cause}.`;
   return { property: NO_STUCK_STATES, kind: 'stuck', message, place: node.id };
 }
 
@@ -165,10 +168,14 @@ class StuckSearch {
     const needsExit = waiting.actor.path === '' && this.#wait.node.parent?.type === 'compound';
     if (needsExit && exitsOf(this.#wait).length === 0) return { result: 'stuck' };
     const isSame = ({ wait, actor }: WaitingState) => wait === this.#wait && actor.ref === waiting.actor.ref;
+    const hasLeft = (taken: AppTransition) => !waitingStatesIn(taken.state).some(isSame);
+    const interrupts = (taken: AppTransition) =>
+      !!taken.step && causeOf(taken.step) === 'outside' && hasLeft(taken) && !takesExit(taken, waiting);
     const goal: Goal = {
       violation: violationOf(this.#wait),
       helpful: AIDED,
-      isProgress: (taken) => !waitingStatesIn(taken.state).some(isSame) || takesExit(taken, waiting),
+      isProgress: (taken) => hasLeft(taken) || takesExit(taken, waiting),
+      ...(this.#wait.isInterruptible && { givesUp: interrupts }),
     };
     const coverage = new AppCoverage();
     const result = app.offRecord(() => searchWayOut(app, state, goal, MAX_STATES, this.#ways), coverage);

@@ -21,6 +21,8 @@ export interface Goal {
   readonly helpful: readonly StepCause[];
   /** Whether a step achieves the goal although the next state has it again. */
   isProgress?(transition: AppTransition): boolean;
+  /** Whether a step gives the goal up, so that no way to it leads through that step. */
+  givesUp?(transition: AppTransition): boolean;
 }
 
 const UNAIDED: readonly StepCause[] = ['app', 'source'];

@@ -185,6 +185,7 @@ export function searchWayOut(
     const result = tryAppStep(app, state, attempt.step);
     const { taken } = result;
     isCertain &&= result.isCertain;
+    if (taken && !taken.isFatal && goal.givesUp?.(taken)) return undefined;
     if (taken && goal.isProgress && (taken.isFatal || goal.isProgress(taken))) return succeed(attempt);
     if (!taken || taken.isFatal || taken.violations.some((each) => each.property === property)) return undefined;
     const open = goal.violation.kind === 'stuck' ? goal : goalOf(app, taken.state, property);
