@@ -10,9 +10,19 @@ export type Verdict = keyof typeof VERDICT_EXIT;
 
 const COLOURS = { holds: 'green', passed: 'green', violated: 'red', unknown: 'yellow' } as const;
 
-/** The last line of a report: the verdict, and the bounds within which it applies. */
-export const verdictLine = (verdict: Verdict, bounds: readonly (string | false | undefined)[]): string =>
-  `Verdict: ${paint(COLOURS[verdict], verdict, process.stdout)} (${forTerminal(bounds.filter(Boolean).join('; '))}).`;
+const BESIDE_WARNINGS: Partial<Record<Verdict, string>> = { holds: 'no rule is broken', passed: 'passed' };
+
+/**
+ * The last line of a report: the verdict, and the bounds within which it applies.
+ * With warnings that are not accepted, it never reads as a clean pass.
+ */
+export function verdictLine(verdict: Verdict, bounds: readonly (string | false | undefined)[], warnings = 0): string {
+  const count = warnings > 0 && countWithNoun(warnings, 'warning');
+  const shown = count && BESIDE_WARNINGS[verdict];
+  const head = shown ? `${shown}, but ${count} ${warnings === 1 ? 'needs' : 'need'} a look` : verdict;
+  const details = forTerminal([...bounds, !shown && count].filter(Boolean).join('; '));
+  return `Verdict: ${paint(shown ? 'yellow' : COLOURS[verdict], head, process.stdout)} (${details}).`;
+}
 
 interface Warned {
   readonly warnings?: readonly (ProtocolWarning & { readonly seed?: number })[];
@@ -33,10 +43,7 @@ export function describeWarnings({ warnings = [] }: Warned, more: readonly strin
 }
 
 /** The number of warnings, for the verdict's line. */
-export function countWarnings({ warnings = [] }: Warned): string | false {
-  const { length } = warnings.filter((each) => !isRefusal(each));
-  return length > 0 && countWithNoun(length, 'warning');
-}
+export const countWarnings = ({ warnings = [] }: Warned): number => warnings.filter((each) => !isRefusal(each)).length;
 
 /** The weakest of several verdicts. `success` stands for those without a violation or a gap. */
 export const worstOf = (verdicts: readonly Verdict[], isComplete: boolean, success: Verdict = 'holds'): Verdict =>

@@ -159,7 +159,9 @@ describe('synod check --write-cases', () => {
     const [, entry = ''] = /assume: (\[.*\])$/m.exec((await synod('check', 'safe.ts')).out) ?? [];
     writeFileSync(path('cases.json'), `{ "assume": ${entry.replaceAll("'", '"').replace('[', '["clock", ')} }`);
     const { code, out } = await synod('check', 'safe.ts', '--cases', 'cases.json', '--assumptions');
-    expect(out).toMatch(/Warning: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: holds/s);
+    expect(out).toMatch(
+      /Warning: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: no rule is broken, but 3 warnings need a look/s,
+    );
     expect(code).toBe(0);
   });
 

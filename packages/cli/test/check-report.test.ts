@@ -28,6 +28,22 @@ describe('the short report', () => {
     expect(out.match(/^✓/gm)).toHaveLength(6);
   });
 
+  it('does not end like a clean pass until each warning is accepted', async () => {
+    const chart = `{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: {}, lost: {} } }`;
+    const lastLines = [
+      [['check'], 'no rule is broken, but 1 warning needs a look (2 states; under the assumptions above).'],
+      [['sim', '--seeds', '1..2'], 'passed, but 1 warning needs a look (2 random runs of at most 100 steps; under'],
+    ] as const;
+    for (const [[command, ...flags], text] of lastLines)
+      expect(await run(moduleOf(chart), command, 'a.mjs', ...flags)).toMatchObject({
+        code: 0,
+        out: expect.stringContaining(`\nVerdict: ${text}`),
+      });
+    expect(JSON.parse((await run(moduleOf(chart), 'check', 'a.mjs', '--json')).out).verdict).toBe('holds');
+    const accepting = moduleOf(chart, `export const cases = { accept: ['unreached:lost'] };`);
+    expect((await run(accepting, 'check', 'a.mjs')).out).toContain('\nVerdict: holds (');
+  });
+
   it('says at each tick that a transition was never taken', async () => {
     const { out } = await run(DOOR, 'check', 'a.mjs', '--max-events', '1');
     expect(out.match(/^✓.*/gm)).toEqual([

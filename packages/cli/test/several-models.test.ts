@@ -34,6 +34,18 @@ it('judges each model by what it expects', async () => {
   });
 });
 
+it.each([
+  ['check', [], 'no rule is broken, but 2 warnings need a look (2 of 2 models).'],
+  [
+    'sim',
+    ['--seed', '1', '--seconds', '1', '--faults', 'none'],
+    'passed, but 2 warnings need a look (2 of 2 simulations).',
+  ],
+])('the last line of synod %s counts the warnings of all that has run', async (command, flags, text) => {
+  const { code, out } = await synod(command, await moduleWith([], 'peek', 'shut', [], 'peek'), ...flags);
+  expect([code, out.trimEnd().split('\n').at(-1)]).toEqual([0, `Verdict: ${text}`]);
+});
+
 it('names the models of a built-in protocol that it has not run', async () => {
   expect((await synod('check', '2pc', '--max-states', '1')).err).toMatch(/^Not run: .*blocking/m);
 });

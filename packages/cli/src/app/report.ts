@@ -149,9 +149,8 @@ function headOf({ grade = 'warning', message }: Pick<Finding, 'message'> & Parti
 
 function describeVerdict(result: AppReport, options: AppOptions): string {
   const { verdict, runs, states, gaps } = result;
-  const warnings = warningsOf(result);
   const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH } = options;
-  return verdictLine(shownVerdictOf(result), [
+  const bounds = [
     countBrokenRules(result.properties),
     verdict === 'passed' && isPartialSearch(result) && 'not a complete search',
     describeReach(result),
@@ -162,9 +161,9 @@ function describeVerdict(result: AppReport, options: AppOptions): string {
     !!options.lateMs && `timers up to ${options.lateMs} ms late`,
     options.deploy && 'faults as listed above',
     (verdict === 'holds' || verdict === 'passed') && 'under the assumptions above',
-    warnings.length > 0 && countWithNoun(warnings.length, 'warning'),
     result.accepted.length > 0 && `${result.accepted.length} accepted`,
     gaps.length > 0 && `${countWithNoun(gaps.length, 'gap')}, listed above`,
     result.strictFailure !== undefined && 'the strict check fails',
-  ]);
+  ];
+  return verdictLine(shownVerdictOf(result), bounds, warningsOf(result).length);
 }

@@ -55,6 +55,7 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
   ))
     output.remark(line);
   const verdicts: Verdict[] = [];
+  let warnings = 0;
   const announce = (model: Model) =>
     output.remark(
       forTerminal(
@@ -62,6 +63,7 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
       ),
     );
   const tell = async (model: Model, result: CheckResult) => {
+    warnings += countWarnings(result);
     // The first counterexample keeps the file.
     const save = verdicts.includes('violated') ? false : (options.save ?? false);
     verdicts.push(
@@ -90,8 +92,8 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
   const missing = models.length - verdicts.length;
   if (missing > 0) output.remark(`Stopped by Ctrl-C; ${countWithNoun(missing, 'model')} without a result.`);
   const verdict = worstOf(verdicts, missing === 0, verdicts.includes('passed') ? 'passed' : 'holds');
-  if (isSeries && !options.json)
-    output.result(verdictLine(verdict, [`${verdicts.length} of ${countWithNoun(models.length, 'model')}`]), {});
+  const extent = `${verdicts.length} of ${countWithNoun(models.length, 'model')}`;
+  if (isSeries && !options.json) output.result(verdictLine(verdict, [extent], warnings), {});
   return VERDICT_EXIT[verdict];
 }
 
@@ -176,7 +178,7 @@ async function report(
   const search = `${result.complete ? 'all' : 'stopped after'} ${countWithNoun(result.distinct, 'state')}`;
   const bounds = [`model ${model.name}`, countWithNoun(nodes, 'node'), faultArguments(faults).join(' '), search];
   const isAsExpected = verdict === 'holds' && expected.length > 0;
-  text.push(verdictLine(isAsExpected ? 'passed' : verdict, [...bounds, describeFixed(result), countWarnings(result)]));
+  text.push(verdictLine(isAsExpected ? 'passed' : verdict, [...bounds, describeFixed(result)], countWarnings(result)));
   const properties = result.properties.map((each) => ({ ...each, ...explanations.get(each) }));
   output.result(text.join('\n'), { ...facts, ...(options.trace ? { ...result, properties } : withoutTraces(result)) });
   return isAsExpected ? 'passed' : verdict;

@@ -20,10 +20,16 @@ export interface ProjectReport extends ProjectMachines {
 }
 
 const HEADER = ['MACHINE', 'FILE', 'VERDICT', 'STATES', 'WARNINGS', 'REASON'];
-const COLOURS = { violated: 'red', unknown: 'yellow', unchecked: 'yellow', VERDICT: 'bold' } as const;
+const COLOURS = { violated: 'red', warned: 'yellow', unknown: 'yellow', unchecked: 'yellow', VERDICT: 'bold' } as const;
 const REASON_WIDTH = 60;
 
 export const verdictOfRow = (row: MachineRow) => (row.verdict === 'unchecked' ? row.verdict : shownVerdictOf(row));
+
+/** A machine with warnings must not look like one that holds without any. */
+function labelOfRow(row: MachineRow): string {
+  const verdict = verdictOfRow(row);
+  return row.verdict !== 'unchecked' && verdict === 'holds' && warningsOf(row).length > 0 ? 'warned' : verdict;
+}
 
 export const failsStrictly = (row: MachineRow): boolean => 'strictFailure' in row;
 
@@ -43,8 +49,8 @@ export function describeProject(
   searched: readonly number[],
 ): readonly string[] {
   const { folder, verdict, files, excluded, machines } = report;
-  const counts = ['holds', 'passed', 'violated', 'unknown', 'unchecked'].flatMap((name) => {
-    const { length } = machines.filter((each) => verdictOfRow(each) === name);
+  const counts = ['holds', 'warned', 'passed', 'violated', 'unknown', 'unchecked'].flatMap((name) => {
+    const { length } = machines.filter((each) => labelOfRow(each) === name);
     return length > 0 ? `${length} ${name === 'holds' && length > 1 ? 'hold' : name}` : [];
   });
   const checked = machines.filter((each) => each.verdict !== 'unchecked');
@@ -61,16 +67,19 @@ export function describeProject(
     ...adviceOnCases(checked),
     ...(bare === 0 ? [] : flags.assumptions ? [`${noRule} Export your own beside a machine:`, RULE_EXAMPLE] : [noRule]),
     ...describeInterruption(machines, searched),
-    verdictLine(verdict, [
-      machines.length > 0
-        ? `${countWithNoun(machines.length, 'machine')}: ${counts.join(', ')}`
-        : `no machine in ${countWithNoun(files, 'source file')}`,
-      countBrokenRules(checked.flatMap(({ properties }) => properties)),
-      warnings > 0 && countWithNoun(warnings, 'warning'),
-      flags.maxEvents !== undefined && `at most ${countWithNoun(flags.maxEvents, 'event')} in a run`,
-      checked.length > 0 && 'under the assumptions above',
-      machines.some(failsStrictly) && 'the strict check fails',
-    ]),
+    verdictLine(
+      verdict,
+      [
+        machines.length > 0
+          ? `${countWithNoun(machines.length, 'machine')}: ${counts.join(', ')}`
+          : `no machine in ${countWithNoun(files, 'source file')}`,
+        countBrokenRules(checked.flatMap(({ properties }) => properties)),
+        flags.maxEvents !== undefined && `at most ${countWithNoun(flags.maxEvents, 'event')} in a run`,
+        checked.length > 0 && 'under the assumptions above',
+        machines.some(failsStrictly) && 'the strict check fails',
+      ],
+      warnings,
+    ),
   ];
 }
 
@@ -112,7 +121,7 @@ function describeMachine(row: MachineRow, flags: AppCommandOptions): readonly st
 }
 
 function cellsOf(row: MachineRow): readonly string[] {
-  const start = [row.name ?? '-', placeOf(row), verdictOfRow(row)];
+  const start = [row.name ?? '-', placeOf(row), labelOfRow(row)];
   const firstClause = (text = '') => truncateText(text.split(/[.;](?: |$)|, and |\n/)[0] as string, REASON_WIDTH);
   if (row.verdict === 'unchecked') return [...start, '-', '-', row.code ?? firstClause(row.reason)];
   const violated = [...new Set(row.failures.map(({ property }) => JSON.stringify(property)))].join(', ');

@@ -121,7 +121,8 @@ function report(
     ...(options.clients ? [`${options.clients} clients`] : []),
     `seed ${seed}`,
   ];
-  output.result(`${describeExploreResult(explored, wallSeconds)}\n${verdictLine(verdict, bounds)}`, {
+  const last = verdictLine(verdict, bounds, explored.warnings?.length);
+  output.result(`${describeExploreResult(explored, wallSeconds)}\n${last}`, {
     machine: source.subject.machine.id,
     module: machine,
     ...explored,

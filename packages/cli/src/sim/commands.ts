@@ -12,9 +12,9 @@ import {
 } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
-import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
+import { countWithNoun, type Output, paint } from '@synod/terminal/output';
 import { createProgressBar, createStatusLine } from '@synod/terminal/progress';
-import { countWarnings, VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
+import { countWarnings, type Verdict, verdictLine } from '../verdict.ts';
 import { describeRunSize, describeSimulation, describeSwarm, describeSwarmProgress } from './describe.ts';
 import { runSimulation, type SimOutcome } from './run.ts';
 import { describeExplanation, describeStory } from './story.ts';
@@ -40,8 +40,13 @@ export interface SimPlan {
 /** Simulated seconds per unit of work. Ctrl-C waits until the current units are finished. */
 const CHUNK_SECONDS = 60;
 
-/** Runs one seed. Returns the exit code. */
-export async function runSingleSeed(plan: SimPlan, output: Output): Promise<number> {
+/** How one simulation has ended. */
+export interface SimEnd {
+  readonly verdict: Verdict;
+  readonly warnings: number;
+}
+
+export async function runSingleSeed(plan: SimPlan, output: Output): Promise<SimEnd> {
   const { seed, options } = plan;
   return interruptible(async (signal) => {
     output.remark(`${headline(plan)}, seed ${seed}`);
@@ -60,21 +65,21 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
         ...nothing,
         replay: null,
       });
-      return EXIT.unknown;
+      return { verdict: 'unknown', warnings: 0 };
     }
     const replay = save(plan, seed, outcome, output);
     const verdict = verdictOf(plan, result.violations.length > 0, result.coverage);
     const described = describeSimulation(result, verdict.reason);
     const text = story ? [describeStory(story), '', described] : [described, ...describeExplanation(explanation)];
     const more = { ...verdict, complete: true, replay: replay ?? null, ...(story && { story }) };
-    text.push(verdictLine(verdict.verdict, [...boundsOf(plan, 1, `seed ${seed}`), countWarnings(result)]));
+    text.push(verdictLine(verdict.verdict, boundsOf(plan, 1, `seed ${seed}`), countWarnings(result)));
     output.result(text.join('\n'), { ...about, ...result, ...more, ...(explanation && { explanation }) });
-    return VERDICT_EXIT[verdict.verdict];
+    return { verdict: verdict.verdict, warnings: countWarnings(result) };
   });
 }
 
-/** Runs a range of seeds. Returns the exit code. */
-export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
+/** Runs a range of seeds. */
+export async function runSwarm(plan: SimPlan, output: Output): Promise<SimEnd> {
   const { options, workers, seeds = { from: plan.seed, to: plan.seed } } = plan;
   const range = `${seeds.from}..${seeds.to}`;
   return interruptible(async (signal) => {
@@ -93,10 +98,7 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
     const verdict = verdictOf(plan, result.failing.length > 0, result.coverage, result.complete);
     const explanation = explanationOf(outcome)?.map((line, at) => (at === 0 ? `Seed ${first}: ${line}` : line));
-    const last = verdictLine(verdict.verdict, [
-      ...boundsOf(plan, result.runs, `seeds ${range}`),
-      countWarnings(result),
-    ]);
+    const last = verdictLine(verdict.verdict, boundsOf(plan, result.runs, `seeds ${range}`), countWarnings(result));
     output.result(
       [
         describeSwarm(result, range, result.complete ? verdict.reason : undefined),
@@ -112,7 +114,7 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
         ...(explanation && { explanation }),
       },
     );
-    return VERDICT_EXIT[verdict.verdict];
+    return { verdict: verdict.verdict, warnings: countWarnings(result) };
   });
 }
 

@@ -6,7 +6,7 @@ import type { Simulation } from '@synod/protocol/internal/verify';
 import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator/internal';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
-import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
+import { countWithNoun, type Output, paint } from '@synod/terminal/output';
 import {
   findMutant,
   isSpecificationName,
@@ -15,7 +15,7 @@ import {
   locateSpecification,
 } from '@synod/workbench/load/specifications';
 import { describeLeftOut, VERDICT_EXIT, verdictLine, worstOf } from '../verdict.ts';
-import { runSingleSeed, runSwarm, type SimPlan } from './commands.ts';
+import { runSingleSeed, runSwarm, type SimEnd, type SimPlan } from './commands.ts';
 
 export interface SimCommandOptions {
   readonly simulation?: string;
@@ -48,17 +48,18 @@ export async function runSim(protocol: string, options: SimCommandOptions, outpu
     .map(({ name }) => name)
     .filter((name) => options.simulation === undefined && !plans.some((plan) => plan.options.simulation === name));
   for (const line of describeLeftOut('simulation', others)) output.remark(line);
-  const codes: number[] = [];
+  const ends: SimEnd[] = [];
   await interruptible(async (signal) => {
     for (const plan of plans) {
-      codes.push(await (options.seeds === undefined ? runSingleSeed(plan, output) : runSwarm(plan, output)));
-      if (signal.aborted || codes.includes(EXIT.failed)) return;
+      ends.push(await (options.seeds === undefined ? runSingleSeed(plan, output) : runSwarm(plan, output)));
+      if (signal.aborted || ends.at(-1)?.verdict === 'violated') return;
     }
   });
-  const verdicts = codes.map((code) => (code === EXIT.ok ? 'passed' : code === EXIT.failed ? 'violated' : 'unknown'));
-  const verdict = worstOf(verdicts, codes.length === plans.length, 'passed');
-  if (plans.length > 1 && !options.json)
-    output.result(verdictLine(verdict, [`${codes.length} of ${countWithNoun(plans.length, 'simulation')}`]), {});
+  const verdicts = ends.map(({ verdict }) => verdict);
+  const verdict = worstOf(verdicts, ends.length === plans.length, 'passed');
+  const warnings = ends.reduce((sum, each) => sum + each.warnings, 0);
+  const extent = `${ends.length} of ${countWithNoun(plans.length, 'simulation')}`;
+  if (plans.length > 1 && !options.json) output.result(verdictLine(verdict, [extent], warnings), {});
   return VERDICT_EXIT[verdict];
 }
 
