@@ -172,11 +172,29 @@ it.each<[string, object, boolean?]>([
     }),
     true,
   ],
+  [
+    'a payload of the root that no sample has',
+    choice({ on: { AS: { target: '.routing', actions: assign({ role: ({ event }: Args) => btoa(event.code) }) } } }),
+    true,
+  ],
   ['an invented value', routed({ on: { GO: is('admin') } }, { AS: enter(({ event }: Args) => event.role) }), true],
 ])('finds no dead end with %s', async (_, config, isAssumed) => {
   const { warnings, properties } = await searchMachine(machineOf(config));
   expect(warnings).toEqual([]);
   expect(properties.at(-1)?.caveat).toBe(isAssumed && 'a way out of 1 state is only assumed');
+});
+
+it('warns of a choice although an event that leaves it can set what its guard reads', async () => {
+  const on = {
+    SET: { target: '.running', actions: assign({ left: ({ event }: Args) => event.seconds }) },
+    PLAN: { target: '.running', actions: assign({ all: ({ event }: Args) => event.seconds }) },
+    RESET: { target: '.running', actions: assign({ left: ({ context }: Args) => context.all }) },
+  };
+  const TICK = { target: 'checking', actions: assign({ left: ({ context }: Args) => Math.max(0, context.left - 1) }) };
+  const always = { guard: ({ context }: Args) => context.left === 0, target: 'done' };
+  const states = { running: { on: { TICK } }, checking: { always }, done: {} };
+  const { warnings } = await searchMachine(machineOf({ context: { left: 2, all: 2 }, on, initial: 'running', states }));
+  expect(warnings).toMatchObject([{ name: 'dead-end:checking' }]);
 });
 
 it('finds a stuck state in a search that is cut off', async () => {

@@ -138,3 +138,19 @@ export const exitsOf = memoizeWeak(({ node, invoke }: Wait): readonly AnyTransit
     .flatMap(transitionsOf)
     .filter((each) => !impossible.includes(each.eventType) && mayExit(each, node));
 });
+
+/** Lists the event types that lead from an interruptible state to another one that stays, whatever their payloads. */
+export function interruptionsOf({ node, isInterruptible }: Wait): readonly string[] {
+  if (!isInterruptible) return [];
+  const handlers = stateNodesOf(node.machine.root)
+    .filter((each) => isWithin(node, each))
+    .flatMap(transitionsOf);
+  const mayLeadBack = (target: AnyStateNode) =>
+    stateNodesOf(target).some(({ type, always }) => type === 'history' || always?.length);
+  const leadsAway = ({ guard, target = [] }: AnyTransitionDefinition) =>
+    !guard && target.length > 0 && !target.some(mayLeadBack);
+  const mayStay = handlers.filter((each) => !leadsAway(each)).map(({ eventType }) => eventType);
+  return handlers
+    .map(({ eventType }) => eventType)
+    .filter((type) => !type.startsWith('xstate.') && !mayStay.includes(type));
+}

@@ -15,7 +15,7 @@ import { standInsReadBy } from '../guesses/stand-ins.ts';
 import type { App } from '../model/app.ts';
 import type { AppCoverage } from '../model/coverage.ts';
 import type { AppTransition } from '../model/state.ts';
-import { exitsOf, type WaitingState, waitingStatesIn } from '../model/waiting-states.ts';
+import { exitsOf, interruptionsOf, type WaitingState, waitingStatesIn } from '../model/waiting-states.ts';
 import { followSteps, lastOf, skippedEffectsOf, stepsOf, type TakenRun } from '../search/confirm.ts';
 import { AIDED } from '../search/goals.ts';
 import { untriedOutcomeIn } from '../solve/untried.ts';
@@ -90,7 +90,7 @@ export function doubtAboutExits(
   const withheld = exits.find(({ eventType }) => raised.includes(eventType) && member.outside.withheld.has(eventType));
   if (withheld)
     return `${withheld.eventType} may lead on if it also comes from outside; list the outside events in "outside".`;
-  const untried = untriedOutcomeIn(app, coverage, AIDED);
+  const untried = untriedOutcomeIn(app, coverage, AIDED, interruptionsOf(wait));
   if (untried) return `Another value may lead on: no sample makes ${untried}.`;
   return doubtAboutGuards(machine, exits, actor.snapshot.context);
 }

@@ -81,9 +81,17 @@ export function* tryOtherValues(
     app.addCutOff('The search for other values was cut off.');
 }
 
-/** Names an outcome of a guard that the steps of a search have missed, and that another value may give. */
-export function untriedOutcomeIn(app: App, coverage: AppCoverage, causes: readonly StepCause[]): string | undefined {
-  const search = settleOutcomes(app, coverage, false, causes);
+/**
+ * Names an outcome of a guard that the steps of a search have missed, and that another value may give.
+ * Events of the types in `useless` cannot help, whatever their values.
+ */
+export function untriedOutcomeIn(
+  app: App,
+  coverage: AppCoverage,
+  causes: readonly StepCause[],
+  useless: readonly string[],
+): string | undefined {
+  const search = settleOutcomes(app, coverage, false, causes, useless);
   let next = search.next();
   while (!next.done) next = search.next();
   return next.value.find(({ isRuledOut }) => !isRuledOut)?.text;
@@ -114,7 +122,13 @@ function foreignTypesOf({ members }: App): readonly string[] {
  * Searches for values for the conditions that have had only one outcome, although they depend on samples. Returns the
  * outcomes that are still missing. `causes` are those of the steps of a search that did not begin at the start.
  */
-function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, causes?: readonly StepCause[]) {
+function* settleOutcomes(
+  app: App,
+  coverage: AppCoverage,
+  mayAdd: boolean,
+  causes?: readonly StepCause[],
+  useless: readonly string[] = [],
+) {
   const decisions = [...coverage.decisions.values()];
   const open = decisions.filter(
     ({ outcomes, conditions }) => outcomes.size < 2 && [...conditions.values()].some(isOpen),
@@ -123,7 +137,9 @@ function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, cause
   const foreignTypes = causes ? foreignTypesOf(app) : [];
   const examples = open.flatMap(({ conditions }) => [...conditions.values()].flatMap((each) => each.examples));
   const states = new Set([...coverage.landmarks, ...examples.flatMap(({ state }) => state ?? [])]);
-  const payloads = app.offRecord(() => [...states].flatMap((state) => chosenPayloads(app, state, causes)));
+  const payloads = app
+    .offRecord(() => [...states].flatMap((state) => chosenPayloads(app, state, causes)))
+    .filter(({ type }) => !useless.includes(type));
   if (!causes) payloads.push(chosenInput(app));
   if (!payloads.some(({ space }) => space)) return [];
   const chosen = new Set([...payloads.map(({ type }) => type), ...foreignTypes]);
