@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assertEvent, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
 import { describeAppFailure } from '../../src/app/search/describe.ts';
-import { checkMachine } from '../../src/findings/check-machine.ts';
+import { checkMachine, searchMachine } from '../../src/findings/check-machine.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
@@ -329,4 +329,17 @@ describe('a spawned actor', () => {
     const start = ({ spawn, event }: Args) => spawn(idle, { id: event.name, systemId: 'only' });
     expect((await check(spawning(start), options)).failures[0]?.message).toContain('both use the system id');
   });
+});
+
+it('names an empty placeholder of an actor, and does not blame the input', async () => {
+  const chart = {
+    context: ({ input }: { input: { id: string } }) => ({ id: input.id }),
+    initial: 'idle',
+    states: { idle: { on: { GO: 'busy' } }, busy: { invoke: { src: 'load', onDone: 'idle' } } },
+  };
+  const check = (load: unknown) => searchMachine(createMachine(chart as never, { actors: { load } } as never));
+  const doubts = [{ message: expect.stringContaining('an empty placeholder for the actor load; check the machine') }];
+  expect(await check({})).toMatchObject({ verdict: 'unknown', doubts });
+  // A function is a mistake, and no placeholder.
+  expect(JSON.stringify(await check(async () => 1))).not.toContain('placeholder');
 });

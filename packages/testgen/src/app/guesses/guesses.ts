@@ -22,7 +22,7 @@ import { guessOfRequest } from './requests.ts';
 import { examineError, type RunError } from './run-error.ts';
 import { guessOfSender } from './sender-guesses.ts';
 import { guessOfService, missingServiceIn } from './services.ts';
-import { failureForParentIn, missingActorIn, standInStateIn } from './stand-ins.ts';
+import { emptyActorIn, failureForParentIn, missingActorIn, standInStateIn } from './stand-ins.ts';
 import { guessOfUnresolvedType } from './unresolved-types.ts';
 import { missingActionIn, unsetVariableIn } from './unset-state.ts';
 
@@ -45,7 +45,8 @@ function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefi
   if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled))
     return doubtfulRejectionIn(app, run, suspect.violation.message);
   const error = examineError(app, run, suspect.violation.message);
-  const ofSetUp = unsetVariableIn(error) ?? guessOfFirstEvent(error) ?? missingServiceIn(app, suspect, run);
+  const ofSetUp =
+    emptyActorIn(error) ?? unsetVariableIn(error) ?? guessOfFirstEvent(error) ?? missingServiceIn(app, suspect, run);
   if (ofSetUp) return ofSetUp;
   const guess =
     replacementIn(error, 'last') ??

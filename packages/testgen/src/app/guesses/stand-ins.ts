@@ -1,5 +1,6 @@
 // Recognises the violations that come from checking a machine without the actors around it.
 
+import { isPlain } from '@synod/protocol/internal/values';
 import { ActorStandIn, functionsOf, PARENT, PARENT_FIELD, StandIn } from '@synod/statechart/internal';
 import { membersUsedByFunction } from '../../summary/used.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
@@ -41,6 +42,16 @@ export function standInStateIn(app: App, run: TakenRun, message: string): Guess 
     text: `the state of ${read.at(-1)}, which is a stand-in; check the machine that starts both`,
     isAssumed: true,
   };
+}
+
+/** Recognises XState's error for an actor that is declared as `{} as Logic`, and that the app provides later. */
+export function emptyActorIn({ app, message }: RunError): Guess | undefined {
+  if (!message.includes('getInitialSnapshot is not a function')) return undefined;
+  const names = app.machines
+    .flatMap(({ implementations }) => Object.entries(implementations.actors))
+    .flatMap(([name, logic]) => (isPlain(logic) && Object.keys(logic).length === 0 ? name : []));
+  const text = `an empty placeholder for the actor ${names.join(' or ')}; check the machine that provide returns`;
+  return names.length > 0 ? { text } : undefined;
 }
 
 /** Recognises a `throw` on entering a top-level final state, with which a machine reports a failure to its parent. */
