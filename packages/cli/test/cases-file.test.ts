@@ -159,9 +159,8 @@ describe('synod check --write-cases', () => {
     const [, entry = ''] = /assume: (\[.*\])$/m.exec((await synod('check', 'safe.ts')).out) ?? [];
     writeFileSync(path('cases.json'), `{ "assume": ${entry.replaceAll("'", '"').replace('[', '["clock", ')} }`);
     const { code, out } = await synod('check', 'safe.ts', '--cases', 'cases.json', '--assumptions');
-    expect(out).toMatch(
-      /Warning: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: no rule is broken, but 3 warnings need a look/s,
-    );
+    expect(out).toMatch(/Warning: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: /s);
+    expect(out).toContain('\nVerdict: no rule is broken, but 3 warnings need a look (');
     expect(code).toBe(0);
   });
 

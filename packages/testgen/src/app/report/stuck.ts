@@ -103,7 +103,7 @@ function violationOf({ node, invoke, isInterruptible }: Wait): MachineViolation 
   const actor = typeof invoke?.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
   const cause = invoke ? `after its actor${actor} has ended` : 'after this run, because no guard of its exits can pass';
   const message = isInterruptible
-    ? `No guard of the state ${stateTitle(node.id)} can pass after this run, so it stays unless an outer state's handler interrupts it.`
+    ? `No guard of the state ${stateTitle(node.id)} can pass after this run, so only an outer handler may leave it.`
     : `Nothing leaves the state ${stateTitle(node.id)} ${cause}.`;
   return { property: NO_STUCK_STATES, kind: 'stuck', message, place: node.id };
 }
