@@ -99,7 +99,9 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
       'b.mjs': UNREACHED,
     });
     const { code, out } = await run(folder, ['check', target]);
-    expect(out).toMatch(/reached 3 of 3 states and 2 of 2 transitions.*\nVerdict: passed /is);
+    expect(out).toMatch(/reached 3 of 3 states and 2 of 2 transitions.*\nVerdict: passed/is);
+    // The folder has a second machine, with an unreached state.
+    expect(out).toContain(`\nVerdict: passed${target === '.' ? ', but 1 warning needs a look' : ''} (`);
     expect(code).toBe(0);
     expect(await run(folder, ['check', target, '--complete'])).toMatchObject({ code: 3 });
   });

@@ -60,7 +60,7 @@ it('passes with a warning, whatever a module prints or leaves running', async ()
     .ended;
   expect(out).toMatch(/^src\/a.mjs#app\nWarning: SET is dropped .*\n {2}at src\/a.mjs:3\n {2}0\. start/);
   expect(out).toMatch(
-    /\napp +src\/a.mjs:2 +warned +\d+ +1 +reached 2 of 2 states and 3 of 3 transitions\nOnly the built-in.*\n.*\nVerdict/,
+    /\napp +src\/a.mjs:2 +warned +\d+ +1 +reached 2 of 2 states and 3 of 3 transitions\nOnly the built-in rules/,
   );
   expect(out).toMatch(
     /built-in rules.*\n.*\nVerdict: no rule is broken, but 1 warning needs a look \(1 machine: 1 warned.*\n?$/,
