@@ -206,3 +206,39 @@ it('does not wait for a pause, and counts no repetition after it', async () => {
   await test.clock.advance(90_000);
   expect([calls.length, repetitions()]).toEqual([40, []]);
 });
+
+it.each([0, 400, 800, 1_000, 1_200])(
+  'restarts no promise on a shard that a host gives up %i ms after its start',
+  async (ms) => {
+    await start(await open('a'), 'r', 30, 60_000);
+    await test.shutdown('a');
+    calls = [];
+    test.storeFault = (node, method) => (node === 'b' && method !== 'updateOwnership' ? 'slow' : undefined);
+    const b = await open('b', { leaseMs: 1_000 });
+    await test.clock.advance(ms);
+    await open('c', { leaseMs: 1_000 });
+    await test.clock.advance(70_000);
+    expect(await test.ids(b.list({ state: 'answered' }))).toHaveLength(30);
+    expect([calls.length, aborted()]).toEqual([30, []]);
+  },
+);
+
+it('waits for the second attempt of a promise whose first one has failed during a shutdown', async () => {
+  const ended: string[] = [];
+  const times = { steady: [3_000], flaky: [500, 4_000] };
+  const ask = fromPromise<void, 'steady' | 'flaky'>(async ({ input }) => {
+    await test.sleep(times[input].shift() as number);
+    if (times[input].length > 0) throw new Error('down');
+    ended.push(input);
+  });
+  const machine = setup({ actors: { ask } }).createMachine({
+    id: 'run',
+    context: ({ input }) => ({ name: input }),
+    initial: 'asking',
+    states: { asking: { invoke: { src: 'ask', input: ({ context }) => context.name, onDone: 'done' } }, done: {} },
+  });
+  const runs = await test.open('a', machine, { actors: { ask: { attempts: 2, backoffMs: 100 } } });
+  await test.settle(Promise.all(Object.keys(times).map((name) => runs.get(name).create(name))));
+  await test.shutdown('a');
+  expect(ended).toEqual(['steady', 'flaky']);
+});

@@ -142,7 +142,9 @@ export class EntityPromises {
     const earlier = this.memory.earlierCall(id, start);
     const missing = () => this.#missingKinds(start.args.signal);
     const app = mayBeEarly ? (startUp.ended(instance)?.then(missing) ?? missing()) : undefined;
-    const obstacle = earlier ?? app ?? dueTimers();
+    // The hand-over of a shard does not wait for an entity that was still loading.
+    const leaving = isRestored && isLeftToNextOwner(this.#row) ? Promise.resolve() : undefined;
+    const obstacle = earlier ?? app ?? dueTimers() ?? leaving;
     if (!obstacle && !this.memory.successOf(id))
       return policy ? this.#attempt(id, start, policy, dueTimers, false) : this.#call(id, start).result;
     const stored = this.#recordOf(id);

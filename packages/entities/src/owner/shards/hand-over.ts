@@ -56,7 +56,7 @@ function timeoutOf({ actors }: OwnerContext, promise: object): number {
   return attempts === 1 && Number.isFinite(timeoutMs) ? timeoutMs : 0;
 }
 
-/** The promises and actions that a hand-over has waited for. */
+/** The actions that a hand-over has waited for, and the promises that have outlasted its wait. */
 const awaited = new WeakSet<object>();
 
 /**
@@ -72,7 +72,8 @@ export async function finishPromises(
   const due = new Set(serving.flatMap(({ machine }) => machine.promises).filter((each) => !awaited.has(each)));
   const isDue = (promise: object) => due.has(promise);
   const busy = serving.filter(({ machine }) => machine.promises.some(isDue));
-  const finished = busy.map(({ machine }) => machine.settled(isDue));
+  const unfinished = new Set(busy);
+  const finished = busy.map((queue) => queue.machine.settled(isDue).then(() => unfinished.delete(queue)));
   const { clock, handOverMs } = context;
   if (finished.length > 0) await allWithin(clock, handOverMs, finished);
   const isTimed = (promise: object) => isDue(promise) && timeoutOf(context, promise) > handOverMs;
@@ -85,7 +86,8 @@ export async function finishPromises(
       busy.map(({ machine }) => machine.settled(isTimed)),
     );
   }
-  for (const promise of due) awaited.add(promise);
+  // A promise whose call has ended may have begun its next attempt, which the second wait is for.
+  for (const { machine } of unfinished) for (const promise of machine.promises.filter(isDue)) awaited.add(promise);
 }
 
 /**
