@@ -83,7 +83,7 @@ it.skipIf(lacksPromtool).for<[string, Record<string, number>, Situation | undefi
   };
   const test = { interval: '1m', input_series: situation ? await seriesOf(situation) : [], promql_expr_test: [firing] };
   if (situation?.hasDeadApp)
-    test.input_series.push({ series: 'synod_entities_trouble_up{name="other"}', values: '1 1 stale' });
+    test.input_series.push({ series: 'synod_entities_summary_up{name="other"}', values: '1 1 stale' });
   await writeFile(join(folder, 'rules.yml'), rules);
   await writeFile(join(folder, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], tests: [test] }));
   const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', 'test.yml'], { cwd: folder });

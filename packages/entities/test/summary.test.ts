@@ -333,6 +333,6 @@ test.each(['refused', 'hangs'] as const)('a scrape reports a store whose calls e
   t.storeFault = () => fault;
   const scrape = metrics();
   await t.clock.advance(100);
-  expect(await scrape).toContain('synod_entities_trouble_up{name="order"} 0');
+  expect(await scrape).toContain('synod_entities_summary_up{name="order"} 0');
   expect(await scrape).toContain('synod_entities_trouble{name="order",trouble="overdue"} 0');
 });

@@ -53,5 +53,5 @@ export const TROUBLE_METRICS = [
   byTrouble('synod_entities_trouble_oldest_seconds', 'Age of the oldest of these troubles.', ({ since }, now) =>
     since === undefined ? 0 : Math.max(0, now - since) / 1_000,
   ),
-  flag('synod_entities_trouble_up', 'Whether the last count of the troubles has succeeded.', ({ isUp }) => isUp),
+  flag('synod_entities_summary_up', 'Whether the last count of the troubles has succeeded.', ({ isUp }) => isUp),
 ];
