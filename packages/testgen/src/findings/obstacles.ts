@@ -48,7 +48,7 @@ export function obstaclesOf(
     const ref = isTransition(cause) && cause.transition.ref;
     const guard = closed.find((each) => each.machine === machine && each.ref === ref);
     const states = parts.filter(isOutermost);
-    const isWorthy = states.length > 0 || guard?.neverPasses;
+    const isWorthy = states.length > 0 || guard?.neverPasses || guard?.constant;
     if (!proof && (!isWorthy || isCutShort(app, result))) return [];
     const subject = ref ? `take "${titleOf(cause)}"` : `reach the state ${stateTitle(titleOf(cause))}`;
     const miss = guard?.neverPasses
@@ -56,6 +56,9 @@ export function obstaclesOf(
       : `The search did not ${subject}.`;
     const behind = states.filter((each) => each !== cause).map((each) => stateTitle(titleOf(each)));
     const rest = behind.length > 0 ? ` Not reached behind it: ${listNames(behind)}.` : '';
+    const advice = guard?.constant
+      ? ` The guard "${guard.constant}" returns a constant; if your app provides it, list it in "guards" of the cases.`
+      : '';
     const part = isTransition(cause) ? ref : `the entry of ${cause.state.id} `;
     const place = [...namedParts(machine.root)].find(([each]) => each === part)?.[1];
     // The chart's defect has been reported, and accepted.
@@ -66,7 +69,7 @@ export function obstaclesOf(
     return [
       {
         name,
-        message: (proof ? `No run can ${subject}: ${proof}.` : miss) + rest,
+        message: (proof ? `No run can ${subject}: ${proof}.` : miss) + rest + advice,
         isProved: proof !== undefined,
         states: states.map(titleOf),
         transitions: parts.filter(isTransition).map(titleOf),

@@ -39,7 +39,7 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
       const failure = added.find(({ steps }) => steps.some((step) => 'send' in step && step.send.type === type));
       if (!failure) return [];
       added.splice(added.indexOf(failure), 1);
-      const guess = `if ${type}, which the machine's own code sends, also comes from outside; list the outside events in "outside"`;
+      const guess = `if ${type}, which the machine's own code sends, also comes from outside; list the outside events with --outside, or in the option "outside"`;
       const { name, property, message, input, steps, story } = failure;
       const text = `"${property}" is violated ${guess}. ${message}`;
       return { name: `guess:${name}`, grade: 'unknown', kind: 'guess', property, message: text, input, steps, story };

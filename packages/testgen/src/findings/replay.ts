@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { joinEscaped } from '@synod/protocol/internal/values';
-import { withPatchedGlobals } from '@synod/statechart/internal';
+import { machineAndDescendants, withPatchedGlobals } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import { withInventedResultNote } from '../app/guesses/invented-results.ts';
@@ -18,6 +18,7 @@ import { followSavedSteps } from '../app/search/promise-starts.ts';
 import { type RunInspector, repeatsUnderXState } from '../app/search/real-run.ts';
 import type { Suspect } from '../app/search/search.ts';
 import { APP_STEP_SCHEMA, type AppStep, withoutTime } from '../steps/app-step.ts';
+import { isConstantGuard } from '../world/guard-stubs.ts';
 import { findAgain } from './find-again.ts';
 import { findingInRun, isFindingName, isGuessSettled, ruleOfDoubt } from './replay-finding.ts';
 import { withoutInventedResults } from './replay-results.ts';
@@ -31,10 +32,11 @@ const LOOKAHEAD = 3_000;
  * or the finding of that name, if there is one.
  * @throws SynodError `NOTHING_JUDGED` if no step is possible, `CHECK_INCOMPLETE`, or an error of `searchMachine`.
  */
-export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOptions = {}): AppFailure | undefined {
-  const app = new App(machine, options);
+export function replayRun(machine: AnyStateMachine, run: AppRun, given: AppOptions = {}): AppFailure | undefined {
   const { issues } = v.safeParse(v.object({ steps: v.array(APP_STEP_SCHEMA) }), run);
   if (issues) throw appOptionsError(describeIssues(issues as never));
+  const options = withGuardsOfRun(machine, run, given);
+  const app = new App(machine, options);
   const isFinding = isFindingName(app, run.property);
   const rule = isFinding ? ruleOfDoubt(run.property) : run.property;
   if (rule !== undefined && !propertyNamesOf(app).includes(rule))
@@ -66,6 +68,15 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   return error && confirmSuspect(app, { violation: error, input: run.input, steps: stepsOf(taken) });
 }
 
+/** A run that gives a result to a constant guard says that the app provides it. Otherwise the run would seem fixed. */
+function withGuardsOfRun(machine: AnyStateMachine, { steps }: AppRun, options: AppOptions): AppOptions {
+  const named = steps.flatMap(({ guards = {} }) => Object.keys(guards));
+  const constant = named.filter((name) => machineAndDescendants(machine).some((each) => isConstantGuard(each, name)));
+  if (constant.length === 0) return options;
+  const guards = [...new Set([...(options.cases?.guards ?? []), ...constant])];
+  return { ...options, cases: { ...options.cases, guards } };
+}
+
 function suspectOf(app: App, run: TakenRun, property: string): Suspect | undefined {
   const end = run.findIndex(({ violations }) => violations.some((each) => each.property === property));
   if (end >= 0) return searchOn(app, run.slice(0, end + 1), property, 0);
@@ -73,12 +84,8 @@ function suspectOf(app: App, run: TakenRun, property: string): Suspect | undefin
 }
 
 /** Takes a run under XState, and passes on its inspection events. Returns whether it could repeat every step. */
-export function inspectRun(
-  machine: AnyStateMachine,
-  { input, steps }: AppRun,
-  options: AppOptions,
-  inspect: RunInspector,
-): boolean {
-  const taken = followSteps(new App(machine, options), input, steps);
+export function inspectRun(machine: AnyStateMachine, run: AppRun, options: AppOptions, inspect: RunInspector): boolean {
+  const { input, steps } = run;
+  const taken = followSteps(new App(machine, withGuardsOfRun(machine, run, options)), input, steps);
   return repeatsUnderXState(taken, inspect) && stepsOf(taken).length === steps.length;
 }

@@ -107,13 +107,15 @@ export async function replayOnSystem(
 }
 
 function compare(saved: readonly TestStep[], taken: readonly TestStep[], failing?: Pick<PropertyRun, 'steps'>) {
-  // The files of earlier releases do not mark refused events.
+  // The files of earlier releases do not mark refused events, and have no tags.
   const differs = (step: TestStep, other: TestStep | undefined) => {
     // A file has the label of a converted credential, or the placeholder if that cannot be compared.
     const expected = mapTexts(withoutMark(step), (text) =>
       text === SECRET_PLACEHOLDER ? anything : (DerivedCredential.ofLabel(text) ?? text),
     );
-    return canonical(expected) !== canonical(maskIgnoredValues(expected, other && withoutMark(other)));
+    const { tags: _, ...untagged } = other ?? {};
+    const comparable = other && withoutMark(step.tags ? other : (untagged as TestStep));
+    return canonical(expected) !== canonical(maskIgnoredValues(expected, comparable));
   };
   const differsAt = saved.findIndex((step, at) => differs(step, taken[at])) + 1;
   return { sameFailure: failing?.steps.length === saved.length, ...(differsAt > 0 && { differsAt }) };

@@ -27,6 +27,10 @@ function placeholderOf(guard: unknown): { readonly usual?: boolean } | undefined
   return result?.type === 'Literal' && typeof result.value === 'boolean' ? { usual: result.value } : undefined;
 }
 
+/** Whether a named guard only returns a constant, as a placeholder for the app's own guard does. */
+export const isConstantGuard = (machine: AnyStateMachine, name: string): boolean =>
+  placeholderOf(machine.implementations.guards[name])?.usual !== undefined;
+
 /**
  * Replaces the named guards that an app provides later with stubs. Returns the same machine if there are none.
  * With `open`, these are the guards without an implementation and those that it lists. Without it, as in generated

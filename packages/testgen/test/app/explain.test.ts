@@ -104,3 +104,13 @@ it('says how to guard or accept an event on which the code throws on purpose', a
   const { verdict } = await searchMachine(machine, { cases: { accept: [failure?.name ?? ''] }, allowPassed: true });
   expect(verdict).toBe('passed');
 });
+
+it('names the event after which a goal is out of reach', async () => {
+  const order = createMachine({
+    initial: 'cart',
+    states: { cart: { on: { PAY: 'paid', HOLD: 'held' } }, held: { on: { REMIND: 'held' } }, paid: { type: 'final' } },
+  });
+  const properties = [{ name: 'Paid', kind: 'eventually', holds: ({ value }) => value === 'paid' }] as const;
+  const { failures } = await searchMachine(order, { properties });
+  expect(failures[0]?.deciding).toEqual({ step: 1, instead: ['PAY arrives'] });
+});

@@ -5,7 +5,7 @@ import { fromWatch, sendToActor } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromObservable, fromPromise, raise, sendParent } from 'xstate';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
-import { type AppOptions, checkMachine, explore, propertyTest, searchMachine } from '../../src/index.ts';
+import { type AppOptions, checkMachine, checkRun, explore, propertyTest, searchMachine } from '../../src/index.ts';
 
 const machineOf = (states: object, rest: object = {}, given: object = {}): AnyStateMachine =>
   createMachine({ initial: Object.keys(states)[0], states, ...rest } as never, given as never);
@@ -220,6 +220,21 @@ describe('a named guard', () => {
       expect(failures).toMatchObject([{ property: 'Rule' }]);
     },
   );
+
+  it('gives a constant guard the result that a saved run has for it', async () => {
+    const run = { property: 'Rule', steps: [{ send: { type: 'SUBMIT' }, guards: { needsReview: false } }] };
+    const replay = (guard) => () => checkRun(post(guard), run, { properties });
+    expect(replay(() => true)).toThrow('"Rule" is violated');
+    expect(replay(({ context }: any) => context.isOn)).not.toThrow();
+  });
+
+  it('names a constant guard that closes a transition', async () => {
+    const on = { SAVE: [{ guard: 'isOnline', target: 'saved' }, 'saved'] };
+    const machine = machineOf({ draft: { on }, saved: {} }, {}, { guards: { isOnline: () => true } });
+    const advice = 'The guard "isOnline" returns a constant';
+    await expect(checkMachine(machine, { strict: true })).rejects.toThrow(advice);
+    await checkMachine(machine, { strict: true, cases: { guards: ['isOnline'] } });
+  });
 
   it('gives either result without an implementation', async () => {
     expect((await searchMachine(post(), { properties })).verdict).toBe('violated');

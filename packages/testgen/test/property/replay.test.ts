@@ -94,3 +94,10 @@ describe('the regression test of a random run', () => {
     expect(() => checkRun(machine, run, { properties } as AppOptions)).toThrow('No step of the run is possible');
   });
 });
+
+it('finds no difference in a file of 0.8.0, which has no tags', async () => {
+  const tagged = createMachine({ ...machine.config, tags: ['open'] });
+  const file = (await recorded()) as PropertyRun;
+  expect(file.steps.filter((step) => 'tags' in step)).toEqual([]);
+  expect(replayProperty(tagged, file, options).differsAt).toBeUndefined();
+});

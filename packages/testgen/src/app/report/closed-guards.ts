@@ -5,6 +5,7 @@ import { machineOrigins } from '../../load/origin.ts';
 import { traceDecision } from '../../payloads/decisions/trace.ts';
 import { chartIndexOf, type IndexedTransition, idsOf } from '../../targets/chart-index.ts';
 import { recordStubCalls } from '../../values/returns.ts';
+import { isConstantGuard } from '../../world/guard-stubs.ts';
 import type { App } from '../model/app.ts';
 import type { DecisionRecord } from '../model/decisions.ts';
 import { statesBelow, untakenTitle } from '../model/reach.ts';
@@ -30,7 +31,10 @@ export function closedGuardsOf(app: App) {
       const cause = missing?.text ?? guards.map(([, record]) => outcomeBehindStub(app, record)).find(Boolean);
       const title = untakenTitle(machine, untaken, machines);
       const hidden = statesBehind(app, machine, untaken);
-      return { machine, ref, title, hidden, neverPasses, cause, keys: missing?.keys ?? [] };
+      const constant = guards
+        .map(([{ place }]) => chartIndexOf(machine).transitions.get(place)?.transition.guard)
+        .find((name) => name !== undefined && isConstantGuard(machine, name));
+      return { machine, ref, title, hidden, neverPasses, constant, cause, keys: missing?.keys ?? [] };
     }),
   );
 }

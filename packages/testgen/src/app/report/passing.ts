@@ -72,6 +72,7 @@ export function withDecidingStep(
 function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): AppFailure['deciding'] {
   const failing = followSteps(app, failure.input, failure.steps.map(withoutTime));
   const steps = stepsOf(failing);
+  const missesGoal = !!goalOf(app, lastOf(failing).state, failure.property);
   let withLostEvent: AppFailure['deciding'];
   // A failed request avoids most races without explaining them, so other orders come first.
   for (const vary of [anotherOrder, anotherOutcome, otherEvents]) {
@@ -90,7 +91,8 @@ function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): Ap
         // A run that passes because a guard refuses the moved event has only done less.
         if (run.slice(at + 1, at + 2).some(refusesEvent)) continue;
         // A change that only keeps the later steps from happening does not show what is wrong with them.
-        if (vary !== anotherOrder && !later.every((each) => hasHandled(run.slice(at + 1), each))) continue;
+        if (vary !== anotherOrder && !missesGoal && !later.every((each) => hasHandled(run.slice(at + 1), each)))
+          continue;
         const timed = withTimes(app, run);
         if (timed.length < run.length || !passes(app, timed, failure) || !repeatsUnderXState(timed)) continue;
         // The change may need another time for an earlier step. The runs then part there.

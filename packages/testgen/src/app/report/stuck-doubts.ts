@@ -89,7 +89,7 @@ export function doubtAboutExits(
   const raised = app.options.outside ? [] : sentEventTypesOf(machine).self;
   const withheld = exits.find(({ eventType }) => raised.includes(eventType) && member.outside.withheld.has(eventType));
   if (withheld)
-    return `${withheld.eventType} may lead on if it also comes from outside; list the outside events in "outside".`;
+    return `${withheld.eventType} may lead on if it also comes from outside; list the outside events with --outside, or in the option "outside".`;
   const untried = untriedOutcomeIn(app, coverage, AIDED, interruptionsOf(wait));
   if (untried) return `Another value may lead on: no sample makes ${untried}.`;
   return doubtAboutGuards(machine, exits, actor.snapshot.context);
