@@ -224,3 +224,27 @@ it('names an actor that has ended, also if its state has only guarded exits', as
   const machine = machineOf(handlers({ onDone: BACK }, { on: { BACK } }));
   await expect(checkMachine(machine)).rejects.toThrow(/Unknown: .*after its actor/s);
 });
+
+it('warns of a choice without a fallback although an outer handler makes the states endless', async () => {
+  const combat = (needed: 'enemy' | 'health') =>
+    createMachine({
+      context: { enemy: 0, health: 0 },
+      initial: 'turn',
+      on: {
+        SKIP: '.turn',
+        HEAL: {
+          guard: ({ context }) => context.health !== -1,
+          actions: assign(({ context }) => ({ health: context.health + 1 })),
+        },
+      },
+      states: {
+        turn: { on: { ATTACK: 'checking' } },
+        checking: { always: { guard: ({ context }) => context[needed] >= 3, target: 'over' } },
+        over: {},
+      },
+    });
+  const deadEndsOf = async (machine) =>
+    (await searchMachine(machine, { maxEvents: 4 })).warnings.filter(({ name }) => name.startsWith('dead-end:'));
+  expect(await deadEndsOf(combat('enemy'))).toMatchObject([{ message: expect.stringContaining('within its limit') }]);
+  expect(await deadEndsOf(combat('health'))).toEqual([]);
+});

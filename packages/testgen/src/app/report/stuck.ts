@@ -46,6 +46,8 @@ interface StuckRun {
   readonly wait: Wait;
   readonly run: TakenRun;
   readonly doubt: string | undefined;
+  /** Set if the search for a way out has reached its limit. */
+  readonly isUndecided?: boolean;
 }
 
 /** Reports each stuck state once. What stays undecided becomes an assumption, and never a gap. */
@@ -70,7 +72,7 @@ export function findStuckStates(
   const findings: AppFinding[] = [];
   const rankOf = ({ wait, doubt }: StuckRun) => (wait.mustLeave ? Number(!!doubt) : wait.invoke ? 2 : 3);
   all.sort((a, b) => rankOf(a) - rankOf(b));
-  for (const { wait, run, doubt } of distinctByValue(all, (each) => each.wait.node.id)) {
+  for (const { wait, run, doubt, isUndecided } of distinctByValue(all, (each) => each.wait.node.id)) {
     const violation = violationOf(wait);
     const { property, message } = violation;
     const shared = { kind: 'stuck', ...reportOf(run) } as const;
@@ -80,7 +82,10 @@ export function findStuckStates(
         ? 'If the machine should go on, give each onDone and onError a target.'
         : 'Add a transition for this case.';
       const name = findingName('dead-end', wait.node.id);
-      findings.push({ name, grade: 'warning', message: `${message} ${advice}`, ...shared });
+      const text = isUndecided
+        ? `The search passed no guard of the state ${stateTitle(wait.node.id)} after this run, within its limit.`
+        : message;
+      findings.push({ name, grade: 'warning', message: `${text} ${advice}`, ...shared });
     } else if (doubt)
       findings.push({
         name: nameOfGuess(violation),
@@ -133,19 +138,28 @@ class StuckSearch {
   among(states: readonly AppState[], assumptions: App['assumptions']): StuckRun | undefined {
     const doubtful: StuckRun[] = [];
     let isDecided = states.length < MAX_WAITING;
+    let hasWayOut = false;
     for (const state of states) {
       const mustStop = this.#steps > MAX_STEPS || this.#budget.exceeded || this.#app.options.signal?.aborted;
       const result = mustStop ? 'unknown' : this.#searchWithinBudget(state);
       isDecided &&= result === 'found';
+      hasWayOut ||= result !== 'unknown';
       const found = result === 'stuck' && this.#confirm(state);
       if (found && (!found.doubt || (this.#wait.invoke && !this.#wait.mustLeave))) return found;
       if (found && doubtful.push(found) === MAX_DOUBTS) break;
     }
-    const { node, mustLeave } = this.#wait;
+    const { node, mustLeave, isInterruptible } = this.#wait;
+    // A choice is rarely meant to wait, so one that was never seen to end is not taken to have a way out.
+    if (isInterruptible && !hasWayOut && states[0] && this.#steps > 0) return this.#undecidedRun(states[0]);
     const first = mustLeave ? doubtful[0] : undefined;
     if (!isDecided && !first)
       assumptions.add('bounds', UNDECIDED_STATES, stateTitle(node.id), { state: node, keys: [] });
     return first;
+  }
+
+  #undecidedRun({ input, run: taken }: AppState): StuckRun {
+    const run = withTimes(this.#app, followSteps(this.#app, input, stepsTo(taken)));
+    return { wait: this.#wait, run, doubt: undefined, isUndecided: true };
   }
 
   #waitingIn(state: AppState): WaitingState | undefined {
