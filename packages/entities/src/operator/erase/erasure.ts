@@ -75,6 +75,8 @@ class Erasure implements Source {
   /** The versions of the machine in the row and its history, and the earlier names of the fields there. */
   readonly #versions = new Set<number>();
   readonly #formerNames = new Set<string>();
+  /** Those from which a migration also makes a field that stays. */
+  readonly #neededNames = new Set<string>();
   /** The rows with the messages of other entities. A row never gets another message, so each is loaded once. */
   readonly #foreignRows = new Set<string>();
   readonly #kind: EditedKind;
@@ -96,7 +98,10 @@ class Erasure implements Source {
     const names = new Set(fields);
     const onActor = (actor: ActorRecord) => {
       this.#versions.add(versionOf(actor));
-      for (const name of hooks.migrate ? formerNamesIn(actor, names, hooks.migrate) : []) this.#formerNames.add(name);
+      for (const { name, isNeeded } of hooks.migrate ? formerNamesIn(actor, names, hooks.migrate) : []) {
+        this.#formerNames.add(name);
+        if (isNeeded) this.#neededNames.add(name);
+      }
     };
     this.#rules = { names, id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), onActor };
     this.#copies = copies;
@@ -114,7 +119,8 @@ class Erasure implements Source {
     if (!hasValues(this.#stateOf(row)) && kept.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
       throw entityNotFoundError(this.label);
     const survey = await this.#read(new Eraser('survey', this.#rules), row, kept);
-    if (this.#formerNames.size > 0 && this.#copies !== 'keep') throw formerNamesError(this.label, this.#formerNames);
+    const renamed = this.#formerNames.difference(this.#neededNames);
+    if (renamed.size > 0 && this.#copies !== 'keep') throw formerNamesError(this.label, renamed);
     if (!survey.hasMetValues) return this.#resultOf(survey);
     if (!this.#copies) {
       const { withCopies } = await this.#read(new Eraser('copies', this.#rules), row, kept);
@@ -143,10 +149,10 @@ class Erasure implements Source {
           records: [...this.#records.values()].filter((names) => names.has(field)).length,
         })),
       missing: fields.filter((field) => !findings.found.has(field)),
-      unreached: unreachedPlaces(findings, {
+      unreached: unreachedPlaces(findings, this.#formerNames, {
         hasOldFields: this.#hasOldFields(row),
         hasOldKeys: !!stateIfReadable(row)?.hasSpilled,
-        hasOldVersions: this.#versions.size > 1 || this.#formerNames.size > 0,
+        hasOldVersions: this.#versions.size > 1,
       }),
     };
   }

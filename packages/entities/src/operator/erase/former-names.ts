@@ -14,21 +14,31 @@ function fieldsIn(value: unknown): [name: unknown, value: unknown][] {
   return own.concat(own.flatMap(([, part]) => fieldsIn(part)));
 }
 
+const erased = (actor: ActorRecord, names: Iterable<string>): ActorRecord =>
+  erasedActor(
+    actor,
+    new Eraser('survey', { names: new Set(names), id: '', erasesCopies: false, texts: new SoughtTexts() }),
+  );
+
+const countsOfNames = ({ snapshot }: ActorRecord) => Map.groupBy(fieldsIn(snapshot), ([name]) => name);
+
 /**
  * The fields of an old actor that its migrations remove, and from which they make one of the fields `names`.
  * It finds them by trial: erasing such a field changes the value that the migrations give to a named one.
+ * If that changes a field which must stay too, the old one `isNeeded`.
  */
-export function formerNamesIn(actor: ActorRecord, names: ReadonlySet<string>, migrate: Migrate): string[] {
+export function formerNamesIn(actor: ActorRecord, names: ReadonlySet<string>, migrate: Migrate) {
   const migrated = migrate(actor);
   if (!migrated) return [];
   const namedIn = ({ snapshot }: ActorRecord) =>
     fingerprintOf(fieldsIn(snapshot).filter(([name]) => names.has(name as string)));
-  const kept = new Set(fieldsIn(migrated.snapshot).map(([name]) => name));
+  const kept = countsOfNames(migrated);
   const values = namedIn(migrated);
-  return [...new Set(fieldsIn(actor.snapshot).map(([name]) => name))].filter((name): name is string => {
-    if (typeof name !== 'string' || kept.has(name) || names.has(name)) return false;
-    const rules = { names: new Set([name]), id: '', erasesCopies: false, texts: new SoughtTexts() };
-    const without = migrate(erasedActor(actor, new Eraser('survey', rules)));
-    return !!without && namedIn(without) !== values;
+  return [...countsOfNames(actor)].flatMap(([name, { length }]) => {
+    if (typeof name !== 'string' || length <= (kept.get(name)?.length ?? 0) || names.has(name)) return [];
+    const without = migrate(erased(actor, [name]));
+    if (!without || namedIn(without) === values) return [];
+    const restOf = (each: ActorRecord) => fingerprintOf(erased(each, [...names, name]).snapshot);
+    return { name, isNeeded: restOf(without) !== restOf(migrated) };
   });
 }

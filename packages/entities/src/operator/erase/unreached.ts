@@ -16,6 +16,7 @@ export const listOf = (names: Iterable<string>): string =>
 /** Names the places that may still have an erased value, beginning with those that concern this entity. */
 export function unreachedPlaces(
   findings: Findings,
+  formerNames: ReadonlySet<string>,
   { hasOldFields, hasOldKeys, hasOldVersions }: Record<'hasOldFields' | 'hasOldKeys' | 'hasOldVersions', boolean>,
 ): string[] {
   const { hasLeftTexts, withShortValues, withKeys, withCopies, withOwnId, redacted } = findings;
@@ -30,6 +31,8 @@ export function unreachedPlaces(
     withShortValues.size > 0 &&
       `copies of ${listOf(withShortValues)} under other names, unless they are texts of at least 8 characters`,
     withKeys.size > 0 && `the keys of the objects in ${listOf(withKeys)}`,
+    formerNames.size > 0 &&
+      `the fields ${listOf(formerNames)} of an earlier version, from which a migration makes a named one`,
     hasOldVersions && 'values that an earlier version of the machine has stored under another name',
     hasOldKeys && 'the hashes of the events of older idempotency keys, until these expire',
     hasOldFields &&
