@@ -286,6 +286,14 @@ describe('the schema of a context', () => {
     await expect(deploy([{}], machine)).rejects.toThrow('refuses context.items.0.cents');
   });
 
+  it('takes an item that a step has left unfinished', async () => {
+    const { deploy } = await stored(holding({ items: [{ sku: 'tea' }] }));
+    const schema = v.object({ items: v.array(v.object({ sku: v.string(), count: v.number() })) });
+    const context = ({ input }: { input: object }) => ({ ...input });
+    const actor = await deploy([{}], holding({}, { context }, { schemas: { input: schema, context: schema } }));
+    expect(actor.getSnapshot().context).toEqual({ items: [{ sku: 'tea' }] });
+  });
+
   it('takes an erased text that a migration has moved', async () => {
     const { deploy } = await stored(holding({ address: '(erased)' }));
     const schema = v.object({ mail: v.pipe(v.string(), v.email()) });

@@ -90,7 +90,11 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
       );
     // A draft has a refused value of the machine's own making. It may gain further such fields, but lose none.
     const isDraft = paths.some(isOwn) && paths.every((path) => isOwn(path) || valueAt(before, path) === MISSING);
-    const isNeverMissing = (path: Path) => valueAt(context, path) === MISSING && comesFromInput(snapshot, path);
+    // A step may add an unfinished item. So a nested field must also have left a stray one behind, as a renaming does.
+    const isNeverMissing = (path: Path) =>
+      valueAt(context, path) === MISSING &&
+      comesFromInput(snapshot, path) &&
+      (path.length === 1 || hasStrayField(context, path.slice(0, -1), () => schema.validate(context)));
     if (!isDraft || paths.some(isNeverMissing)) throw new Error(`after the migration, ${name} refuses ${shown}`);
     return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
   }
@@ -121,6 +125,17 @@ function comesFromInput({ machine: { schemas, config }, context }: AnyMachineSna
   const [field = ''] = path;
   const value = createPlaceholder();
   return Object(contextFor(config.context as ContextFactory, { ...context, [field]: value }))[field] === value;
+}
+
+/** Whether the object at `path` has a field for which a schema takes any value, and which it therefore does not know. */
+function hasStrayField(context: unknown, path: Path, validate: () => SchemaResult | Promise<unknown>): boolean {
+  const owner = Object(valueAt(context, path));
+  return Object.entries(owner).some(([key, value]) => {
+    owner[key] = MISSING;
+    const refused = pathsOf(resultOf(validate));
+    owner[key] = value;
+    return !refused.some((each) => isSame(each, [...path, key]));
+  });
 }
 
 /** Undefined if the schema throws or is asynchronous. */
