@@ -50,6 +50,17 @@ describe.each(STORES)('on the %s store', (kind) => {
     await expect.poll(price, { timeout: 20_000 }).toBe(505);
   });
 
+  test('a message needs no removed entry that converted only the context', async () => {
+    const { first, deploy } = await site();
+    await first.get('idle').send({ type: 'GIVE' });
+    await expect.poll(async () => (await first.summary()).deadLetters.count).toBe(1);
+    await (await deploy(machine, { version: 2, migrate: { 1: { context: inCents } } })).migrateAll();
+    const orders = await deploy(machine, { version: 2 });
+    await orders.get('other').create();
+    for await (const { key } of orders.keptMessages.list()) await orders.keptMessages.resend(key);
+    await expect.poll(async () => (await orders.get('other').getSnapshot())?.context.price).toBe(10);
+  });
+
   test('a rollback and an emptied entry need none', async () => {
     const { deploy, priceWith } = await site();
     await deploy(machine, V2);

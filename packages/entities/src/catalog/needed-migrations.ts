@@ -1,4 +1,4 @@
-import { REMOVED_MIGRATION } from '@synod/statechart/internal/host';
+import { convertsMessages, removedMigration } from '@synod/statechart/internal/host';
 import type { EntityTable } from '../contract/store.ts';
 import type { EntityHost } from '../owner/context.ts';
 import { ABSENT_ENTITY, stateIfReadable } from '../row/state.ts';
@@ -15,9 +15,11 @@ export async function migrationsOf(settings: EntitySettings, table: EntityTable)
   const { version, migrate } = settings;
   if (version === 1) return migrate;
   const row = await new BatchedTable(table, settings).load(MIGRATIONS_ROW_ID);
-  const known = stateIfReadable(row)?.migrations?.from.filter((from) => from < version) ?? [];
-  if (known.every((from) => migrate?.[from])) return migrate;
-  return { ...Object.fromEntries(known.map((from) => [from, REMOVED_MIGRATION])), ...migrate };
+  const { from: all = [], ofMessages = all } = stateIfReadable(row)?.migrations ?? {};
+  const removed = all.filter((from) => from < version && !migrate?.[from]);
+  if (removed.length === 0) return migrate;
+  const entries = removed.map((from) => [from, removedMigration(ofMessages.includes(from))]);
+  return { ...migrate, ...Object.fromEntries(entries) };
 }
 
 /** Lists the new entries of a host that has started, and renews the row. An entry that is empty leaves the list. */
@@ -25,11 +27,13 @@ export async function recordMigrations(host: EntityHost): Promise<void> {
   const { version, migrate = {}, ownership, wallTime } = host.context;
   if (version === 1) return;
   const { content, replace } = await loadKindRow(host, MIGRATIONS_ROW_ID, ownership().shards[0]?.token);
-  const { version: latest = 1, from: known = [] } = content?.migrations ?? {};
+  const { version: latest = 1, from: known = [], ofMessages: knownOfMessages = known } = content?.migrations ?? {};
   const gained = Object.keys(migrate)
     .map(Number)
     .filter((from) => from >= latest);
-  const from = known.concat(gained).filter((each) => Object.keys(migrate[each] ?? REMOVED_MIGRATION).length > 0);
-  const migrations = { version: Math.max(version, latest), from };
+  const entryOf = (from: number) => migrate[from] ?? removedMigration(knownOfMessages.includes(from));
+  const from = known.concat(gained).filter((each) => Object.keys(entryOf(each)).length > 0);
+  const ofMessages = from.filter((each) => convertsMessages(entryOf(each)));
+  const migrations = { version: Math.max(version, latest), from, ofMessages };
   await replace({ ...ABSENT_ENTITY, expiresAt: wallTime() + KEEP_MS, migrations });
 }

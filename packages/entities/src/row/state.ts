@@ -142,6 +142,14 @@ export interface Correction {
   readonly tries: number;
 }
 
+export interface MigrationsRecord {
+  /** The highest version that has run. */
+  readonly version: number;
+  /** The versions from which a migration has converted anything, and those from which it has converted messages. */
+  readonly from: readonly number[];
+  readonly ofMessages?: readonly number[];
+}
+
 export type RevisionRange = readonly [first: number, last: number];
 
 /**
@@ -219,8 +227,7 @@ export interface EntityState {
   readonly kept?: KeptRecord;
   readonly scan?: ScanRecord;
   readonly stranded?: StrandedRecord;
-  /** The highest version that has run, and the versions `from` which a migration has converted anything. */
-  readonly migrations?: { readonly version: number; readonly from: readonly number[] };
+  readonly migrations?: MigrationsRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }

@@ -46,6 +46,7 @@ export {
   checkVersions,
   conversionsOfEvent,
   convertsContext,
+  convertsMessages,
   leafPathsOf,
   type MessageValues,
   MISSING_MIGRATION,
@@ -55,7 +56,7 @@ export {
   migratedStatePath,
   migratedValue,
   migrationsFrom,
-  REMOVED_MIGRATION,
+  removedMigration,
   type Versions,
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent, refusalByChildren } from './outcome.ts';
@@ -85,6 +86,7 @@ export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { ACTOR, BUFFER, CHILD, ERASED, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
 export type { Successor } from './successor.ts';
+export { checkSynchronous } from './synchronous.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { type DeferredEffect, StepTransaction, type StepTrigger } from './transaction.ts';
 export { inRealTime, withWallClock } from './wall-clock.ts';

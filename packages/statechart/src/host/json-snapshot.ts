@@ -2,7 +2,7 @@ import type { AnyStateMachine, Snapshot } from 'xstate';
 import { isDate } from '../dates.ts';
 import { describeError, SynodError, unlessThrown } from '../errors.ts';
 import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
-import { REMOVED_MIGRATION, type Versions } from './migration.ts';
+import { isRemoved, type Versions } from './migration.ts';
 import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
 import type { Fields } from './storable.ts';
 
@@ -166,7 +166,7 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
 function plainRecord(name: string, snapshot: SnapshotRecord, options: Versions & PlainOrigin): ActorRecord {
   const { version = 1, migrate = {}, plainVersion } = options;
   // Code that does not use Synod drops the field. Without the app's word, a migrated row could be migrated again.
-  if (plainVersion === undefined && Object.values(migrate).some((each) => each !== REMOVED_MIGRATION))
+  if (plainVersion === undefined && !Object.values(migrate).every(isRemoved))
     throw new SynodError(
       'SNAPSHOT_VERSION_UNKNOWN',
       `The snapshot of "${name}" has no field "synod", so it is unknown which migrations it needs. If all such snapshots are from version 1, and no code writes them any more, pass plainVersion: 1.`,

@@ -149,8 +149,16 @@ export const changesValues = ({ context, events }: Migration): boolean => !!(con
 /** Begins the reason why a value of an earlier version is refused. */
 export const MISSING_MIGRATION = 'migrate has no entry for version';
 
-/** Stands for an entry that `migrate` is known to have lost. It is never applied. */
-export const REMOVED_MIGRATION: Migration = { context: (old) => old };
+/** Whether a migration converts stored messages. */
+export const convertsMessages = ({ events, input }: Migration): boolean => !!(events ?? input);
+
+/** These stand for an entry that `migrate` is known to have lost, without and with `convertsMessages`. */
+const REMOVED: readonly Migration[] = [{ context: (old) => old }, { context: (old) => old, events: {} }];
+
+/** Refuses the data that needs it, and is never applied. */
+export const removedMigration = (convertedMessages: boolean) => REMOVED[Number(convertedMessages)] as Migration;
+
+export const isRemoved = (migration: Migration | undefined): boolean => !!migration && REMOVED.includes(migration);
 
 /**
  * Returns the migrations from version `from` to the current version, in order. Throws if one follows a missing entry.
@@ -158,7 +166,7 @@ export const REMOVED_MIGRATION: Migration = { context: (old) => old };
  */
 export function migrationsFrom(from: number, { migrate = {} }: Versions): readonly Migration[] {
   let missing = from;
-  while (migrate[missing] && migrate[missing] !== REMOVED_MIGRATION) missing++;
+  while (migrate[missing] && !isRemoved(migrate[missing])) missing++;
   if (migrate[missing])
     throw new Error(
       `${MISSING_MIGRATION} ${missing} any more; put it back, or write "${missing}: {}" to convert nothing`,
@@ -271,7 +279,9 @@ export class StateIndex {
  * A version of 0 is unknown, and then throws if any migration concerns the message.
  */
 export function migratedMessage(message: MessageValues, from: number, versions: Versions): MessageValues | undefined {
-  const migrations = from > 0 ? migrationsFrom(from, versions) : Object.values(versions.migrate ?? {});
+  const entries = Object.entries(versions.migrate ?? {});
+  const migrate = Object.fromEntries(entries.map(([at, each]) => [at, each === removedMigration(false) ? {} : each]));
+  const migrations = from > 0 ? migrationsFrom(from, { migrate }) : Object.values(migrate);
   const convertsInput = 'input' in message && migrations.some(({ input }) => input);
   if (!convertsInput && !convertsEvent(message.event, migrations)) return undefined;
   if (from === 0) throw new Error('it was stored without the version of its receiver');
