@@ -1,13 +1,13 @@
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
 import { expect, it, onTestFinished } from 'vitest';
-import { assign, createMachine, not } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, not } from 'xstate';
 import { entities } from '../src/index.ts';
 
 const never = async () => false;
 const machineWith = (PAY: object, given?: object) => createMachine({ id: 'payout', on: { PAY } }, given);
 
-async function outcomesOf(machine) {
+async function outcomesOf(machine: AnyStateMachine) {
   const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const hosts = [
@@ -16,13 +16,13 @@ async function outcomesOf(machine) {
     async () => system.spawn('persisted', machine, { persist: true }),
   ];
   const results = await Promise.allSettled(hosts.map((open) => open()));
-  return results.map(({ reason }) => reason?.code ?? 'opened');
+  return results.map((result) => (result.status === 'rejected' ? result.reason.code : 'opened'));
 }
 
 it.each([
   ['an inline guard', machineWith({ guard: never })],
   ['a named guard', machineWith({ guard: 'may' }, { guards: { may: never } })],
-  ['a part of a guard', machineWith({ guard: not(never) })],
+  ['a part of a guard', machineWith({ guard: not(never as never) })],
   ['an assign', machineWith({ actions: assign(async () => ({ paid: 1 })) })],
   [
     'the guard of a child',

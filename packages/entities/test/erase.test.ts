@@ -360,7 +360,9 @@ describe('a field that a migration has renamed', () => {
   it('is found although items have a field of the old name', async () => {
     const { deploy } = await deployments('local');
     await (await deploy(machine)).get('1').create({ name: 'Miller', items: [{ name: 'Tea' }] });
-    const migrate = { 1: { context: ({ name, items }) => ({ customer: name, items }), drops: ['name'] } };
+    const migrate = {
+      1: { context: ({ name, items }: Record<string, unknown>) => ({ customer: name, items }), drops: ['name'] },
+    };
     const guests = await deploy(machine, { version: 2, migrate });
     await expect(guests.erase('1', { fields: ['customer'] })).rejects.toThrow('from "name", which');
     const { unreached } = await guests.erase('1', { fields: ['customer'], copies: 'keep' });
@@ -370,7 +372,11 @@ describe('a field that a migration has renamed', () => {
   it('is only reported if a field that stays is made from it too', async () => {
     const { deploy } = await deployments('local');
     await (await deploy(machine)).get('1').create({ name: 'Miller', euros: 5 });
-    const context = ({ name, euros }) => ({ name, cents: 100 * euros, receipt: `${name} paid ${euros}` });
+    const context = ({ name, euros }: { name: string; euros: number }) => ({
+      name,
+      cents: 100 * euros,
+      receipt: `${name} paid ${euros}`,
+    });
     const guests = await deploy(machine, { version: 2, migrate: { 1: { context, drops: ['euros'] } } });
     const { unreached } = await guests.erase('1', { fields: ['name', 'receipt'] });
     expect(unreached.join()).toContain('the fields "euros" of an earlier version');

@@ -77,11 +77,12 @@ describe.each([
   });
 
   it("runs the app's changed copy of XState's start as it is written", async () => {
-    const charge = vi.fn(async () => 1);
-    const start = (state, { self, system, emit }) => {
+    const charge = vi.fn(async (_: object) => 1);
+    const start: AnyActorLogic['start'] = (state, { self, system, emit }) => {
       const { signal } = new AbortController();
       void Promise.resolve(charge({ input: state.input, signal, emit, payer: self._parent })).then((data) => {
-        if (self.getSnapshot().status === 'active') system._relay(self, self, { type: 'xstate.promise.resolve', data });
+        if (self.getSnapshot().status === 'active')
+          Object(system)._relay(self, self, { type: 'xstate.promise.resolve', data });
       });
     };
     const { snapshot } = await run({ ...xstate.fromPromise(charge), start }, { onDone: 'ended' });

@@ -110,7 +110,9 @@ it('names the event after which a goal is out of reach', async () => {
     initial: 'cart',
     states: { cart: { on: { PAY: 'paid', HOLD: 'held' } }, held: { on: { REMIND: 'held' } }, paid: { type: 'final' } },
   });
-  const properties = [{ name: 'Paid', kind: 'eventually', holds: ({ value }) => value === 'paid' }] as const;
+  const properties = [
+    { name: 'Paid', kind: 'eventually', holds: ({ value }: MachineState) => value === 'paid' },
+  ] as const;
   const { failures } = await searchMachine(order, { properties });
   expect(failures[0]?.deciding).toEqual({ step: 1, instead: ['PAY arrives'] });
 });

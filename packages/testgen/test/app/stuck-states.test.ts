@@ -243,7 +243,7 @@ it('warns of a choice without a fallback although an outer handler makes the sta
         over: {},
       },
     });
-  const deadEndsOf = async (machine) =>
+  const deadEndsOf = async (machine: ReturnType<typeof combat>) =>
     (await searchMachine(machine, { maxEvents: 4 })).warnings.filter(({ name }) => name.startsWith('dead-end:'));
   expect(await deadEndsOf(combat('enemy'))).toMatchObject([{ message: expect.stringContaining('within its limit') }]);
   expect(await deadEndsOf(combat('health'))).toEqual([]);

@@ -223,7 +223,7 @@ describe('a named guard', () => {
 
   it('gives a constant guard the result that a saved run has for it', async () => {
     const run = { property: 'Rule', steps: [{ send: { type: 'SUBMIT' }, guards: { needsReview: false } }] };
-    const replay = (guard) => () => checkRun(post(guard), run, { properties });
+    const replay = (guard: unknown) => () => checkRun(post(guard), run, { properties });
     expect(replay(() => true)).toThrow('"Rule" is violated');
     expect(replay(({ context }: any) => context.isOn)).not.toThrow();
   });
