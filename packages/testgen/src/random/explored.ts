@@ -87,7 +87,7 @@ export interface ExploreResult {
    * Within a group, shorter runs come first.
    */
   readonly failures: readonly PropertyFailure[];
-  /** The given properties that some run has satisfied or violated. */
+  /** The given properties that some run has satisfied or violated. One that only a guess violates is in `doubts`. */
   readonly checked: readonly string[];
   /**
    * The properties that no run satisfied or violated, such as a `leadsTo` whose `when` never held. Excludes

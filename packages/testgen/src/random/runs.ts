@@ -144,9 +144,11 @@ class PropertyRuns {
       ...new Set(blocking.map(({ text }) => `The machine fails with ${text}.`)),
     ];
     const violated = [...this.broken.values()].map(({ broken }) => broken.property);
-    const checked = [...this.#decided].filter((name) => gaps.length === 0 || violated.includes(name)).sort();
+    const doubted = guessed.map(({ broken }) => broken.property);
+    const isSure = (name: string) => violated.includes(name) || (gaps.length === 0 && !doubted.includes(name));
+    const checked = [...this.#decided].filter(isSure).sort();
     const open = properties.filter(({ name, kind }) =>
-      kind === 'sometimes' ? !this.#decided.has(name) : !checked.includes(name),
+      kind === 'sometimes' ? !this.#decided.has(name) : !checked.includes(name) && !doubted.includes(name),
     );
     const findingNames = [
       ...[...this.broken.values()].map(({ broken }) => nameOfViolation(broken)),

@@ -87,6 +87,10 @@ it.each([724670065, 724670312])('tells a run of sim from the searches that follo
   expect((await compareTools(randomPlan(seed))).faults).toEqual([]);
 });
 
+it('does not count a rule as checked that `property` has seen broken on a guess', async () => {
+  expect((await compareTools(randomPlan(854440696))).faults).toEqual([]);
+});
+
 it('knows from real runs that a promise whose state is not entered again fails only once', async () => {
   const plan = randomPlan(724670065);
   const oracle = await Oracle.of(subjectOf(plan));
