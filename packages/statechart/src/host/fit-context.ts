@@ -127,7 +127,7 @@ function comesFromInput({ machine: { schemas, config }, context }: AnyMachineSna
   return Object(contextFor(config.context as ContextFactory, { ...context, [field]: value }))[field] === value;
 }
 
-/** Whether the object at `path` has a field for which a schema takes any value, and which it therefore does not know. */
+/** Whether the object at `path` has a field that the schema does not know, and for which it takes any value. */
 function hasStrayField(context: unknown, path: Path, validate: () => SchemaResult | Promise<unknown>): boolean {
   const owner = Object(valueAt(context, path));
   return Object.entries(owner).some(([key, value]) => {
