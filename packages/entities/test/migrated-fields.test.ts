@@ -55,6 +55,7 @@ const BOOKKEEPING = {
   Correction: 'by tries',
   StrandedRecord: 'running tokens since newer unfit groups failing unnamed',
   ScanRecord: 'code at reported',
+  MigrationsRecord: 'version from ofMessages',
   KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt pauseMs isWaiting',
   ResultFields: 'arrived',
