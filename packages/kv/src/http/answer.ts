@@ -9,12 +9,18 @@ export interface HttpAnswer {
 
 /**
  * Headers of every response. They stop browsers from running it as a page or script, or embedding it in another site.
- * No response is a page, so the headers that only govern pages would cost each client time for nothing.
  */
 export const SECURITY_HEADERS = new Map([
   ['cross-origin-resource-policy', 'same-origin'],
+  ['cross-origin-opener-policy', 'same-origin'],
+  ['origin-agent-cluster', '?1'],
+  ['referrer-policy', 'no-referrer'],
   ['x-content-type-options', 'nosniff'],
+  ['x-dns-prefetch-control', 'off'],
+  ['x-download-options', 'noopen'],
   ['x-frame-options', 'SAMEORIGIN'],
+  ['x-permitted-cross-domain-policies', 'none'],
+  ['x-xss-protection', '0'],
 ]);
 
 /** For responses that must not be cached. */
