@@ -10,7 +10,7 @@ const PROPERTIES = {
   observable: ['_subscription', 'subscribe', 'complete', 'input', 'emit', '_relay'],
 } as const;
 
-/** A host replaces the first two, which read only this besides. A changed copy that reads more counts as the app's. */
+/** The other properties that a promise or callback of XState reads. A `start` that reads more is the app's. */
 const ALSO_READ = ['self', 'system', 'status', 'set', 'add', 'delete'];
 
 type BuiltInKind = keyof typeof PROPERTIES;

@@ -75,7 +75,7 @@ class Erasure implements Source {
   /** The versions of the machine in the row and its history, and the earlier names of the fields there. */
   readonly #versions = new Set<number>();
   readonly #formerNames = new Set<string>();
-  /** Those from which a migration also makes a field that stays. */
+  /** The earlier names from which a migration also makes a field that is not erased. */
   readonly #neededNames = new Set<string>();
   /** The rows with the messages of other entities. A row never gets another message, so each is loaded once. */
   readonly #foreignRows = new Set<string>();

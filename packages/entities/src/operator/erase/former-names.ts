@@ -20,7 +20,7 @@ const erased = (actor: ActorRecord, names: Iterable<string>): ActorRecord =>
     new Eraser('survey', { names: new Set(names), id: '', erasesCopies: false, texts: new SoughtTexts() }),
   );
 
-const countsOfNames = ({ snapshot }: ActorRecord) => Map.groupBy(fieldsIn(snapshot), ([name]) => name);
+const fieldsByName = ({ snapshot }: ActorRecord) => Map.groupBy(fieldsIn(snapshot), ([name]) => name);
 
 /**
  * The fields of an old actor that its migrations remove, and from which they make one of the fields `names`.
@@ -32,9 +32,9 @@ export function formerNamesIn(actor: ActorRecord, names: ReadonlySet<string>, mi
   if (!migrated) return [];
   const namedIn = ({ snapshot }: ActorRecord) =>
     fingerprintOf(fieldsIn(snapshot).filter(([name]) => names.has(name as string)));
-  const kept = countsOfNames(migrated);
+  const kept = fieldsByName(migrated);
   const values = namedIn(migrated);
-  return [...countsOfNames(actor)].flatMap(([name, { length }]) => {
+  return [...fieldsByName(actor)].flatMap(([name, { length }]) => {
     if (typeof name !== 'string' || length <= (kept.get(name)?.length ?? 0) || names.has(name)) return [];
     const without = migrate(erased(actor, [name]));
     if (!without || namedIn(without) === values) return [];
