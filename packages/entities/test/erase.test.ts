@@ -357,6 +357,17 @@ describe('a field that a migration has renamed', () => {
     expect(JSON.stringify(contexts)).not.toMatch(/example|4711|Miller/);
   });
 
+  it('is found by its text after the migration has been removed', async () => {
+    const { deploy, guests: migrating } = await site('old@example.com', ADDRESS);
+    await migrating.migrateAll();
+    const guests = await deploy(machine, { historyMs: HOUR, version: 2 });
+    await expect(guests.erase('1', WITH_COPIES)).rejects.toThrow('from "mail", which');
+    await guests.erase('1', { fields: ['email', 'mail'] });
+    const contexts = (await all(guests.get('1').history())).map((record) => record.context);
+    expect(contexts).toContainEqual({ mail: '(erased)', euros: 5 });
+    expect(JSON.stringify(contexts)).not.toContain('example');
+  });
+
   it('is found although items have a field of the old name', async () => {
     const { deploy } = await deployments('local');
     await (await deploy(machine)).get('1').create({ name: 'Miller', items: [{ name: 'Tea' }] });
@@ -383,8 +394,8 @@ describe('a field that a migration has renamed', () => {
     expect(await contextOf(guests.get('1'))).toMatchObject({ name: '(erased)', cents: 500 });
   });
 
-  it('is among the unreached places once the migration has been removed', async () => {
-    const { deploy, guests } = await site('old@example.com', ADDRESS);
+  it('is among the unreached places if its migration has been removed, and it held no text', async () => {
+    const { deploy, guests } = await site(4711, 4712);
     await guests.migrateAll();
     const { unreached } = await (await deploy(machine, { historyMs: HOUR, version: 2 })).erase('1', WITH_COPIES);
     expect(unreached).toContain('values that an earlier version of the machine has stored under another name');

@@ -9,7 +9,7 @@ import type { HistoryEntry, HistoryMark } from '../../history/format.ts';
 import { droppedRowsOf } from '../../row/dropped.ts';
 import { keptRows, resentRecordOf } from '../../row/kept.ts';
 import { identityOf } from '../../row/late-event.ts';
-import { ABSENT_ENTITY, type RowContent, stateIfReadable, stateOfRow, versionOf } from '../../row/state.ts';
+import { ABSENT_ENTITY, type RowContent, stateIfReadable, stateOfRow } from '../../row/state.ts';
 import { entityBusyError, entityInvalidError, entityLabel, entityNotFoundError } from '../../shared/errors.ts';
 import { checkEntityId, rowIdOf, shardOfRow } from '../../values/ids.ts';
 import { packBytes, packCaller, unpackBytes } from '../../values/values.ts';
@@ -17,7 +17,7 @@ import { type EditedKind, type RowEdit, rowEditor } from '../row-editor.ts';
 import { Arrivals } from './arrivals.ts';
 import { editWith, erasedRow } from './entity-row.ts';
 import { Eraser, type ErasureRules, type Findings } from './eraser.ts';
-import { formerNamesIn, type Migrate } from './former-names.ts';
+import { FormerNames, type Migrate } from './former-names.ts';
 import { eraseInbox, inboxPages } from './inbox.ts';
 import { erasedContent, erasedInboxRow } from './parts.ts';
 import { erasedBatches, erasedChains, type Source } from './records.ts';
@@ -72,11 +72,7 @@ class Erasure implements Source {
   /** The name of a field for each changed value outside the history, and the names for each changed record. */
   readonly #places: string[] = [];
   readonly #records = new Map<number, Set<string>>();
-  /** The versions of the machine in the row and its history, and the earlier names of the fields there. */
-  readonly #versions = new Set<number>();
-  readonly #formerNames = new Set<string>();
-  /** The earlier names from which a migration also makes a field that is not erased. */
-  readonly #neededNames = new Set<string>();
+  readonly #formerNames: FormerNames;
   /** The rows with the messages of other entities. A row never gets another message, so each is loaded once. */
   readonly #foreignRows = new Set<string>();
   readonly #kind: EditedKind;
@@ -96,13 +92,8 @@ class Erasure implements Source {
     this.#kind = kind;
     this.#id = id;
     const names = new Set(fields);
-    const onActor = (actor: ActorRecord) => {
-      this.#versions.add(versionOf(actor));
-      for (const { name, isNeeded } of hooks.migrate ? formerNamesIn(actor, names, hooks.migrate) : []) {
-        this.#formerNames.add(name);
-        if (isNeeded) this.#neededNames.add(name);
-      }
-    };
+    this.#formerNames = new FormerNames(names, hooks.migrate);
+    const onActor = (actor: ActorRecord) => this.#formerNames.meet(actor);
     this.#rules = { names, id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), onActor };
     this.#copies = copies;
     this.#hooks = hooks;
@@ -119,7 +110,7 @@ class Erasure implements Source {
     if (!hasValues(this.#stateOf(row)) && kept.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
       throw entityNotFoundError(this.label);
     const survey = await this.#read(new Eraser('survey', this.#rules), row, kept);
-    const renamed = this.#formerNames.difference(this.#neededNames);
+    const renamed = this.#formerNames.all(this.#rules.texts).difference(this.#formerNames.needed);
     if (renamed.size > 0 && this.#copies !== 'keep') throw formerNamesError(this.label, renamed);
     if (!survey.hasMetValues) return this.#resultOf(survey);
     if (!this.#copies) {
@@ -149,10 +140,10 @@ class Erasure implements Source {
           records: [...this.#records.values()].filter((names) => names.has(field)).length,
         })),
       missing: fields.filter((field) => !findings.found.has(field)),
-      unreached: unreachedPlaces(findings, this.#formerNames, {
+      unreached: unreachedPlaces(findings, this.#formerNames.all(this.#rules.texts), {
         hasOldFields: this.#hasOldFields(row),
         hasOldKeys: !!stateIfReadable(row)?.hasSpilled,
-        hasOldVersions: this.#versions.size > 1,
+        hasOldVersions: this.#formerNames.versions.size > 1,
       }),
     };
   }

@@ -1,5 +1,6 @@
 import { fingerprintOf, isMap, isPlainObject, isSet } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
+import { versionOf } from '../../row/state.ts';
 import { Eraser } from './eraser.ts';
 import { erasedActor } from './parts.ts';
 import { SoughtTexts } from './sought-texts.ts';
@@ -27,9 +28,7 @@ const fieldsByName = ({ snapshot }: ActorRecord) => Map.groupBy(fieldsIn(snapsho
  * It finds them by trial: erasing such a field changes the value that the migrations give to a named one.
  * If that changes a field which must stay too, the old one `isNeeded`.
  */
-export function formerNamesIn(actor: ActorRecord, names: ReadonlySet<string>, migrate: Migrate) {
-  const migrated = migrate(actor);
-  if (!migrated) return [];
+function formerNamesIn(actor: ActorRecord, migrated: ActorRecord, names: ReadonlySet<string>, migrate: Migrate) {
   const namedIn = ({ snapshot }: ActorRecord) =>
     fingerprintOf(fieldsIn(snapshot).filter(([name]) => names.has(name as string)));
   const kept = fieldsByName(migrated);
@@ -41,4 +40,46 @@ export function formerNamesIn(actor: ActorRecord, names: ReadonlySet<string>, mi
     const restOf = (each: ActorRecord) => fingerprintOf(erased(each, [...names, name]).snapshot);
     return { name, isNeeded: restOf(without) !== restOf(migrated) };
   });
+}
+
+/** Collects the names that the erased fields had in the earlier versions of one entity. */
+export class FormerNames {
+  /** The versions of the machine in the row and its history. */
+  readonly versions = new Set<number>();
+  /** The names from which a migration also makes a field that is not erased. */
+  readonly needed = new Set<string>();
+  readonly #found = new Set<string>();
+  /** The texts of the fields that the entity no longer has, from actors whose migration is unknown. */
+  readonly #removed = new Map<string, Set<string>>();
+  readonly #names: ReadonlySet<string>;
+  readonly #migrate: Migrate | undefined;
+  #current: { readonly version: number; readonly names: ReadonlyMap<unknown, unknown> } | undefined;
+
+  constructor(names: ReadonlySet<string>, migrate: Migrate | undefined) {
+    this.#names = names;
+    this.#migrate = migrate;
+  }
+
+  /** The first actor must be that of the row. */
+  meet(actor: ActorRecord): void {
+    const version = versionOf(actor);
+    this.versions.add(version);
+    this.#current ??= { version, names: fieldsByName(actor) };
+    const migrated = this.#migrate?.(actor);
+    if (this.#migrate && migrated)
+      for (const { name, isNeeded } of formerNamesIn(actor, migrated, this.#names, this.#migrate)) {
+        this.#found.add(name);
+        if (isNeeded) this.needed.add(name);
+      }
+    else if (version < this.#current.version)
+      for (const [name, value] of fieldsIn(actor.snapshot))
+        if (typeof name === 'string' && typeof value === 'string' && !this.#current.names.has(name))
+          this.#removed.set(name, (this.#removed.get(name) ?? new Set<string>()).add(value));
+  }
+
+  /** Without its migration, a removed field counts as renamed if it has held one of the erased `texts`. */
+  all(texts: SoughtTexts): Set<string> {
+    const renamed = [...this.#removed].filter(([, held]) => held.values().some((text) => texts.has(text)));
+    return new Set([...this.#found, ...renamed.map(([name]) => name)]).difference(this.#names);
+  }
 }

@@ -52,6 +52,10 @@ export class SoughtTexts {
       this.#index(inLowerCase(form), field);
   }
 
+  has(text: string): boolean {
+    return this.#added.has(text);
+  }
+
   /** Returns the occurrences by their start. Those of different texts may overlap. */
   find(original: string): Occurrence[] {
     const found: Occurrence[] = [];
