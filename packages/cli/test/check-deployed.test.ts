@@ -110,7 +110,7 @@ it.each([
   const sender = createMachine({
     context: { log: '' },
     entry: [
-      sendToEntity('r', '1', { type: 'CREATING' }, { input: {} }),
+      sendToEntity('r', '1', { type: 'CREATING' }, { input: { amount: 5 } }),
       sendToEntity('r', '1', { type }, { optional }),
     ],
     on: { [handled]: log('code') },
@@ -120,6 +120,19 @@ it.each([
     { entity: 'r', machine },
   ];
   expect(await logsOf(sender, 's/1', { deploy, outside: [] })).toBe(logs);
+});
+
+it('reports a rejected message that has created its receiver with an empty input', async () => {
+  const sender = createMachine({
+    context: { log: '' },
+    entry: sendToEntity('r', '1', { type: 'UNKNOWN' }, { input: {} }),
+    on: { 'entity.notTaken': log('code') },
+  });
+  const deploy = [
+    { entity: 's', id: '1' },
+    { entity: 'r', machine: receiver },
+  ];
+  expect(await logsOf(sender, 's/1', { deploy, outside: [] })).toBe('EVENT_NOT_TAKEN');
 });
 
 it.each([

@@ -205,26 +205,36 @@ describe('keptMessages', () => {
   });
 });
 
-it.each(['THROW', 'CREDIT'])('a message %s that has created its receiver is kept without a report', async (type) => {
-  const world = new TestInstances();
-  const sender = createMachine({
-    id: 'payer',
-    initial: 'paying',
-    states: {
-      paying: {
-        entry: sendToEntity('account', 'new', { type }, { input: {} }),
-        on: Object.fromEntries(BOTH.map((report) => [report, 'refunded'])),
+it.each([
+  ['THROW', { amount: 5 }, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
+  ['CREDIT', { amount: 5 }, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
+  ['CREDIT', 0, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
+  ['THROW', {}, 'refunded', []],
+  ['CREDIT', {}, 'refunded', []],
+  ['THROW', undefined, 'refunded', []],
+])(
+  'a rejected message %s that has created its receiver with %j leaves its sender %s',
+  async (type, input, ...expected) => {
+    const world = new TestInstances();
+    const sender = createMachine({
+      id: 'payer',
+      initial: 'paying',
+      states: {
+        paying: {
+          entry: sendToEntity('account', 'new', { type }, { input }),
+          on: Object.fromEntries(BOTH.map((report) => [report, 'refunded'])),
+        },
+        refunded: {},
       },
-      refunded: {},
-    },
-  });
-  await world.open('a', account);
-  const payers = await world.open('a', sender);
-  await world.settle(payers.get('p').create());
-  await world.clock.advance(10_000);
-  expect(await world.settle(listed(payers))).toMatchObject([{ code: 'ENTITY_MESSAGE_IN_DOUBT' }]);
-  expect((await world.settle(payers.get('p').getSnapshot()))?.value).toBe('paying');
-});
+    });
+    await world.open('a', account);
+    const payers = await world.open('a', sender);
+    await world.settle(payers.get('p').create());
+    await world.clock.advance(10_000);
+    const codes = (await world.settle(listed(payers))).map(({ code }) => code);
+    expect([(await world.settle(payers.get('p').getSnapshot()))?.value, codes]).toEqual(expected);
+  },
+);
 
 describe('a rejected message', () => {
   const NOT_TAKEN = 'EVENT_NOT_TAKEN';
@@ -433,7 +443,7 @@ describe('a message without a transition of its own', () => {
   const isDue = ({ context, event }: { context: { count?: number }; event: AnyEventObject }) =>
     event.amount && !context.count;
   it.each<[string, object, boolean]>([
-    ['creates its receiver', {}, true],
+    ['creates its receiver with values', {}, true],
     ['causes an `always` transition', { always: { guard: isDue, ...counts } }, true],
     ['is only logged by a wildcard', { on: { '*': { actions: () => {} } } }, true],
     ['reaches a wildcard behind its guard', { on: { CREDIT: { guard: () => false, ...counts }, '*': counts } }, true],
@@ -446,7 +456,7 @@ describe('a message without a transition of its own', () => {
       'n1',
       createMachine({
         id: 'payer',
-        entry: sendToEntity('account', 'a', CREDIT, { input: {} }),
+        entry: sendToEntity('account', 'a', CREDIT, { input: { amount: 5 } }),
         on: { 'entity.notTaken': { actions: () => refund() } },
       }),
     );

@@ -60,7 +60,7 @@ export { IdleActionWatch } from './idle-actions.ts';
 export { effectOf, type RunningTimer, takenTransitionsOf, timersOf, transitionsOf } from './inspection.ts';
 export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/needs-actor.ts';
 export type { StoredActor, StoredTimer } from './live/stored-actor.ts';
-export { type Address, ENTITY_OUTBOX, type Message } from './message.ts';
+export { type Address, ENTITY_OUTBOX, isEmptyInput, type Message } from './message.ts';
 export { guardConditions, guardNamesOf, usedGuardNamesOf } from './open/conditions.ts';
 export type { Decision, DecisionCall } from './open/decisions.ts';
 export {

@@ -216,7 +216,7 @@ export interface EntityState {
   readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
   /** Set while a message waits for the kind `name`, which its owner has not opened, since this time. */
   readonly failuresToSend?: { readonly name: string; readonly since: number } | undefined;
-  /** The key of the message whose `input` has created the entity. */
+  /** The key of the message whose `input` has created the entity, unless that was empty. */
   readonly createdBy?: string | undefined;
   /** The number of kinds that the app opens at its start. The entity's promises wait for that many. */
   readonly kinds?: number | undefined;

@@ -115,22 +115,21 @@ export class LoadedEntity implements MachineListener {
   }
 
   /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input, and the errors of an imported snapshot. */
-  create(request: NumberedRequest): Promise<EntityState> {
+  create(request: NumberedRequest, hasEmptyInput = false): Promise<EntityState> {
     const { operation } = request;
     const { revision } = this.row.state;
     const input = operation.input && unpackArgument(operation.input);
     const imported = operation.snapshot && unpackImport(this.row.host.context, this.row.label, operation.snapshot);
     // The receipt of a message is stored with the step of its event.
-    return this.#startMachine(input, operation.type === 'send' ? { operation } : { request, imported }).catch(
-      (cause: unknown) => {
-        // If a step was stored and undone, some of its actions have run.
-        const definite = revision === this.row.state.revision;
-        if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
-        if (definite && imported && isSynodError(cause, 'SNAPSHOT_MISMATCH')) throw cause;
-        const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
-        throw new SynodError('EVENT_REFUSED', text, { cause, definite });
-      },
-    );
+    const origin = operation.type === 'send' ? { operation, hasEmptyInput } : { request, imported };
+    return this.#startMachine(input, origin).catch((cause: unknown) => {
+      // If a step was stored and undone, some of its actions have run.
+      const definite = revision === this.row.state.revision;
+      if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
+      if (definite && imported && isSynodError(cause, 'SNAPSHOT_MISMATCH')) throw cause;
+      const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
+      throw new SynodError('EVENT_REFUSED', text, { cause, definite });
+    });
   }
 
   /**
@@ -191,7 +190,7 @@ export class LoadedEntity implements MachineListener {
 
   async #startMachine(
     input: unknown,
-    origin: Pick<StepCause, 'request' | 'operation' | 'imported'>,
+    origin: Pick<StepCause, 'request' | 'operation' | 'imported' | 'hasEmptyInput'>,
   ): Promise<EntityState> {
     const { row, machine, driver } = this;
     if (driver.isClosed) throw new Error('the entity has left this instance');

@@ -66,6 +66,8 @@ export interface StepCause extends JournalReceipt {
   readonly operation?: EntityOperation | undefined;
   /** The snapshot from which the request creates the entity. */
   readonly imported?: ImportedSnapshot | undefined;
+  /** Whether the message that creates the entity had an empty input, before any schema or migration. */
+  readonly hasEmptyInput?: boolean | undefined;
   /** The message that the event `entity.undelivered` or `entity.notTaken` reports. */
   readonly undelivered?: OutboxMessage | undefined;
   /** Whether its event resumes a parked entity. The step fails unless the machine takes the event. */
@@ -176,7 +178,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
       : undefined;
   if (cause?.request)
     recordRequest(state, cause.request, now, isFirst, cause.outcome, code, effects.causes[0]?.event.type);
-  if (!before.actor && cause?.operation?.sender) state.createdBy = cause.operation.key;
+  if (!before.actor && cause?.operation?.sender && !cause.hasEmptyInput) state.createdBy = cause.operation.key;
   const sentAt = before.actor ? undefined : (cause?.request?.operation ?? cause?.operation)?.sentAt;
   if (sentAt !== undefined) state.createdAt = Math.floor(sentAt);
   const undelivered =

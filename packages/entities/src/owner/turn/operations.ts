@@ -1,4 +1,5 @@
 import { type Message, SynodError } from '@synod/protocol';
+import { isEmptyInput } from '@synod/statechart/internal';
 import { isOtherUse } from '../../requests/fingerprints.ts';
 import { requestRecount } from '../../requests/recount.ts';
 import { isEvent, type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
@@ -140,7 +141,9 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     const isCreation = operation.type === 'create';
     if (operation.sentAt !== undefined) entity.heldTimers?.release(operation.sentAt);
     if (isCreation) checkAbsent(row);
-    if ((isCreation || operation.input) && !row.state.actor) await entity.create(current);
+    const { input } = request.operation;
+    if ((isCreation || input) && !row.state.actor)
+      await entity.create(current, isEmptyInput(input && unpackArgument(input)));
     if (!isCreation) await sendRequest(entity, current, isAlone);
   } catch (cause) {
     if (!isFinalRejection(cause)) throw cause;

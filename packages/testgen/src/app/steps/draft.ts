@@ -1,5 +1,6 @@
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import {
+  isEmptyInput,
   isSqlActor,
   logicKindOf,
   PARENT,
@@ -161,8 +162,8 @@ export class AppDraft {
     }
     const [name, ...id] = to.name.split('/');
     const report = (type: string, code: string) => {
-      // A message that has created its receiver becomes a dead letter.
-      if (creates && status && !isOptional) return;
+      // A message whose input stays with its new receiver becomes a dead letter.
+      if (creates && status && !isOptional && !isEmptyInput(create.input)) return;
       this.#post({ from, to: from, event: { type, name, id: id.join('/'), event, code } as EventObject });
     };
     if (status !== 'active') return report('entity.undelivered', status ? 'ENTITY_DONE' : 'ENTITY_NOT_FOUND');
