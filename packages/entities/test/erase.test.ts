@@ -368,6 +368,25 @@ describe('a field that a migration has renamed', () => {
     expect(JSON.stringify(contexts)).not.toContain('example');
   });
 
+  it.each<[string, object, (old: Record<string, never>) => object, string[], string | undefined]>([
+    ['nested', { street: 'Elm Street', zip: 10115 }, (old) => ({ address: old }), ['address'], '"street", "zip"'],
+    [
+      'split',
+      { name: 'Dee Miller' },
+      ({ name }) => ({ first: String(name).split(' ')[0], last: String(name).split(' ')[1] }),
+      ['first', 'last'],
+      '"name"',
+    ],
+    ['moved under its own name', { guest: { email: ADDRESS } }, (old) => ({ booking: old }), ['email'], undefined],
+  ])('is followed if it was %s', async (_, input, context, fields, former) => {
+    const { deploy } = await deployments('local');
+    await (await deploy(machine)).get('1').create(input);
+    const guests = await deploy(machine, { version: 2, migrate: { 1: { context } } });
+    const erasure = guests.erase('1', { fields });
+    if (former) await expect(erasure).rejects.toThrow(`from ${former}, which`);
+    else expect((await erasure).missing).toEqual([]);
+  });
+
   it('is found although items have a field of the old name', async () => {
     const { deploy } = await deployments('local');
     await (await deploy(machine)).get('1').create({ name: 'Miller', items: [{ name: 'Tea' }] });

@@ -8,11 +8,29 @@ import { SoughtTexts } from './sought-texts.ts';
 /** Returns an actor of an earlier version in its migrated form, if this process can compute that. */
 export type Migrate = (actor: ActorRecord) => ActorRecord | undefined;
 
-/** The fields at any depth of a value, each with its name. */
-function fieldsIn(value: unknown): [name: unknown, value: unknown][] {
-  if (Array.isArray(value) || isSet(value)) return [...value].flatMap(fieldsIn);
-  const own = isMap(value) ? [...value] : isPlainObject(value) ? Object.entries(value) : [];
-  return own.concat(own.flatMap(([, part]) => fieldsIn(part)));
+interface Field {
+  readonly name: unknown;
+  readonly value: unknown;
+  /** The names that lead to it, as text. */
+  readonly path: string;
+}
+
+/** The fields at any depth of a value. */
+function fieldsIn(value: unknown, outer = ''): Field[] {
+  if (Array.isArray(value) || isSet(value)) return [...value].flatMap((item) => fieldsIn(item, outer));
+  return (entriesOf(value) ?? []).flatMap(([name, part]) => {
+    const path = `${outer}.${typeof name === 'string' ? name : ''}`;
+    return [{ name, value: part, path }, ...fieldsIn(part, path)];
+  });
+}
+
+const entriesOf = (value: unknown): [unknown, unknown][] | undefined =>
+  isMap(value) ? [...value] : isPlainObject(value) ? Object.entries(value) : undefined;
+
+/** The data of a value outside the fields `names`. */
+function outside(value: unknown, names: ReadonlySet<unknown>): unknown {
+  if (Array.isArray(value) || isSet(value)) return [...value].map((item) => outside(item, names));
+  return entriesOf(value)?.flatMap(([name, part]) => (names.has(name) ? [] : [[name, outside(part, names)]])) ?? value;
 }
 
 const erased = (actor: ActorRecord, names: Iterable<string>): ActorRecord =>
@@ -21,24 +39,32 @@ const erased = (actor: ActorRecord, names: Iterable<string>): ActorRecord =>
     new Eraser('survey', { names: new Set(names), id: '', erasesCopies: false, texts: new SoughtTexts() }),
   );
 
-const fieldsByName = ({ snapshot }: ActorRecord) => Map.groupBy(fieldsIn(snapshot), ([name]) => name);
+const fieldsByPath = ({ snapshot }: ActorRecord) => Map.groupBy(fieldsIn(snapshot), ({ path }) => path);
 
 /**
- * The fields of an old actor that its migrations remove, and from which they make one of the fields `names`.
- * It finds them by trial: erasing such a field changes the value that the migrations give to a named one.
- * If that changes a field which must stay too, the old one `isNeeded`.
+ * The fields of an old actor that its migrations remove or move, and from which they make one of the fields `names`.
+ * It finds them by trial: erasing such a field too changes the value that the migrations give to a named one.
+ * If that changes a field which must stay, the old one `isNeeded`.
  */
 function formerNamesIn(actor: ActorRecord, migrated: ActorRecord, names: ReadonlySet<string>, migrate: Migrate) {
+  const kept = fieldsByPath(migrated);
+  const gone = [...fieldsByPath(actor)].flatMap(([path, fields]) =>
+    fields.length > (kept.get(path)?.length ?? 0) ? fields.map(({ name }) => name) : [],
+  );
+  if (gone.length === 0) return [];
   const namedIn = ({ snapshot }: ActorRecord) =>
-    fingerprintOf(fieldsIn(snapshot).filter(([name]) => names.has(name as string)));
-  const kept = fieldsByName(migrated);
-  const values = namedIn(migrated);
-  return [...fieldsByName(actor)].flatMap(([name, { length }]) => {
-    if (typeof name !== 'string' || length <= (kept.get(name)?.length ?? 0) || names.has(name)) return [];
-    const without = migrate(erased(actor, [name]));
+    fingerprintOf(fieldsIn(snapshot).filter(({ name }) => names.has(name as string)));
+  // A migration may throw on an erased value.
+  const rest = erased(actor, names);
+  const migratedRest = migrate(rest);
+  const [old, current] = migratedRest ? [rest, migratedRest] : [actor, migrated];
+  const values = namedIn(current);
+  return [...new Set(gone)].flatMap((name) => {
+    if (typeof name !== 'string' || names.has(name)) return [];
+    const without = migrate(erased(old, [name]));
     if (!without || namedIn(without) === values) return [];
-    const restOf = (each: ActorRecord) => fingerprintOf(erased(each, [...names, name]).snapshot);
-    return { name, isNeeded: restOf(without) !== restOf(migrated) };
+    const restOf = ({ snapshot }: ActorRecord) => fingerprintOf(outside(snapshot, new Set([...names, name])));
+    return { name, isNeeded: restOf(without) !== restOf(current) };
   });
 }
 
@@ -53,7 +79,7 @@ export class FormerNames {
   readonly #removed = new Map<string, Set<string>>();
   readonly #names: ReadonlySet<string>;
   readonly #migrate: Migrate | undefined;
-  #current: { readonly version: number; readonly names: ReadonlyMap<unknown, unknown> } | undefined;
+  #current: { readonly version: number; readonly names: ReadonlySet<unknown> } | undefined;
 
   constructor(names: ReadonlySet<string>, migrate: Migrate | undefined) {
     this.#names = names;
@@ -64,7 +90,7 @@ export class FormerNames {
   meet(actor: ActorRecord): void {
     const version = versionOf(actor);
     this.versions.add(version);
-    this.#current ??= { version, names: fieldsByName(actor) };
+    this.#current ??= { version, names: new Set(fieldsIn(actor.snapshot).map(({ name }) => name)) };
     const migrated = this.#migrate?.(actor);
     if (this.#migrate && migrated)
       for (const { name, isNeeded } of formerNamesIn(actor, migrated, this.#names, this.#migrate)) {
@@ -72,7 +98,7 @@ export class FormerNames {
         if (isNeeded) this.needed.add(name);
       }
     else if (version < this.#current.version)
-      for (const [name, value] of fieldsIn(actor.snapshot))
+      for (const { name, value } of fieldsIn(actor.snapshot))
         if (typeof name === 'string' && typeof value === 'string' && !this.#current.names.has(name))
           this.#removed.set(name, (this.#removed.get(name) ?? new Set<string>()).add(value));
   }
