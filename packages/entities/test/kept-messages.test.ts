@@ -212,6 +212,8 @@ it.each([
   ['THROW', {}, 'refunded', []],
   ['CREDIT', {}, 'refunded', []],
   ['THROW', undefined, 'refunded', []],
+  ['THROW', null, 'refunded', []],
+  ['CREDIT', { amount: undefined }, 'refunded', []],
 ])(
   'a rejected message %s that has created its receiver with %j leaves its sender %s',
   async (type, input, ...expected) => {
