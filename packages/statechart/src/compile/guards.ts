@@ -1,4 +1,5 @@
 import { guardOperatorOf } from '../operator-of.ts';
+import { unlessPromise } from '../returned-promise.ts';
 import { type GuardArgs, guardArgsOf, type MacrostepFrame } from './frame.ts';
 import type { ChartFunction, GuardSource, MachineImplementations, ParameterisedName } from './nodes.ts';
 
@@ -33,8 +34,9 @@ function compileCode(
       return check(args, frame);
     };
   }
-  if (typeof params === 'function') return (args, frame) => code(args, params(guardArgsOf(frame)));
-  return (args) => code(args, params);
+  if (typeof params === 'function')
+    return (args, frame) => unlessPromise(code(args, params(guardArgsOf(frame))), frame.system, 'A guard');
+  return (args, frame) => unlessPromise(code(args, params), frame.system, 'A guard');
 }
 
 /** Compiles one of XState's built-in guards. */

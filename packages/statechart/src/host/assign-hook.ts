@@ -1,15 +1,13 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
+import { KEEPER, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
 import type { Fields } from './storable.ts';
 
 // Shows each new context to its keeper before the next action of the step can change it in place.
-
-/** Holds the keeper in the system of a stored machine. */
-export const KEEPER = Symbol('keeper');
 
 /** Undefined for an actor that is not stored. */
 const keeperOf = (scope: AnyActorScope | undefined): ContextKeeper | undefined => Object(scope?.system)[KEEPER];
@@ -20,7 +18,7 @@ const actorOf = (scope: AnyActorScope | undefined) => scope?.self as unknown as 
 export function mergeContext(before: object, change: object | null | undefined, scope?: AnyActorScope): object {
   const keeper = keeperOf(scope);
   keeper?.stopTracking(actorOf(scope));
-  const context = Object.assign({}, before, change);
+  const context = Object.assign({}, before, unlessPromise(change, scope?.system, 'An assign'));
   keeper?.assigned(actorOf(scope), before, context, change);
   return context;
 }
@@ -64,13 +62,13 @@ function hookAction(given: unknown): void {
     if (!keeper) return resolveWith(options);
     const actor = actorOf(scope);
     if (collect) {
-      const result = resolveEnqueuing(collect, resolveWith, snapshot.machine.id);
+      const result = resolveEnqueuing(collect, resolveWith, snapshot.machine.id, scope.system);
       keeper.noteRead(actor);
       return result;
     }
     let change: object | undefined;
     const compute: AppFunction = (...given) => {
-      change = changeOf(assignment as AppFunction | Fields, given);
+      change = unlessPromise(changeOf(assignment as AppFunction | Fields, given), scope.system, 'An assign');
       // XState's own copy of the context is no use of its fields.
       keeper.stopTracking(actor);
       return change;
@@ -92,11 +90,17 @@ function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): o
 }
 
 /** @throws SynodError `ACTION_RETURNED` if the app's function returns an action that it has not enqueued. */
-function resolveEnqueuing(collect: AppFunction, resolve: (options: object) => Resolution, machine: string): Resolution {
+function resolveEnqueuing(
+  collect: AppFunction,
+  resolve: (options: object) => Resolution,
+  machine: string,
+  system: unknown,
+): Resolution {
   let returned: unknown;
   const result = resolve({
-    collect: (...args: unknown[]) => {
-      returned = collect(...args);
+    collect: (args: { check: AppFunction }, params: unknown) => {
+      const check = (guard: unknown) => unlessPromise(args.check(guard), system, 'A guard');
+      returned = unlessPromise(collect({ ...args, check }, params), system, 'The function of enqueueActions');
     },
   });
   const enqueued = result[2] ?? [];

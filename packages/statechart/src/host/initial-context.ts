@@ -1,5 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { isMachine } from '../open/functions.ts';
+import { unlessPromise } from '../returned-promise.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import { copyData, objectsIn } from './copy-data.ts';
 import { initialFieldNamesOf } from './initial-fields.ts';
@@ -32,7 +33,9 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
   const initial: unknown = original.context;
   if (!initial) return init();
   const context =
-    typeof initial === 'function' ? (args: unknown) => keeper.adopt(initial(args)) : keeper.adopt(initial);
+    typeof initial === 'function'
+      ? (args: unknown) => keeper.adopt(unlessPromise(initial(args), actor.system, 'The function "context"'))
+      : keeper.adopt(initial);
   const replacement = { ...original, context };
   originals.set(replacement, original);
   Reflect.set(machine, 'config', replacement);

@@ -1,7 +1,6 @@
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { SynodError } from '../errors.ts';
 import { machineAndDescendants } from '../open/functions.ts';
-import { actionsAndInvokesOf } from '../supported.ts';
+import { asyncError } from '../returned-promise.ts';
 
 const checked = new WeakSet<AnyStateMachine>();
 
@@ -16,22 +15,14 @@ const guardsIn = ({ transitions, always = [], states }: AnyStateNode): unknown[]
 ];
 
 /**
- * XState awaits neither a guard nor an `assign`, so a stored machine would store the wrong step.
+ * Finds async guards before any step. A host does not see the results of the guards that XState evaluates at a start.
  * @throws SynodError `MACHINE_ASYNC`.
  */
 export function checkSynchronous(root: AnyStateMachine): void {
   if (checked.has(root)) return;
   for (const machine of machineAndDescendants(root)) {
     const guards = [...Object.values(machine.implementations.guards), ...guardsIn(machine.root)];
-    if (guards.flatMap(withParts).some(isAsync)) throw asyncError(machine, 'A guard', 'it always passes');
-    if (actionsAndInvokesOf(machine).some((action) => isAsync(Object(action).assignment)))
-      throw asyncError(machine, 'An assign', 'its result is lost');
+    if (guards.flatMap(withParts).some(isAsync)) throw asyncError(`A guard of the machine "${machine.id}"`);
   }
   checked.add(root);
 }
-
-const asyncError = ({ id }: AnyStateMachine, subject: string, harm: string): SynodError =>
-  new SynodError(
-    'MACHINE_ASYNC',
-    `${subject} of the machine "${id}" is an async function, so ${harm}; remove "async", or invoke a promise and use its output.`,
-  );

@@ -48,6 +48,7 @@ class GuardHooks {
   readonly #eventless: Replacement[] = [];
   /** The listeners of the innermost running step. Undefined while no guard is wrapped. */
   #listeners: readonly StepListener[] | undefined;
+  #system: unknown;
   /** The current search for an event's transitions. `failed` names the guard that threw. */
   #search: { readonly results: GuardResult[]; failed?: string | undefined } | undefined;
 
@@ -85,7 +86,7 @@ class GuardHooks {
         results.push({ transition, condition: condition || name, outcome, threw, call });
       let outcome: boolean | undefined;
       try {
-        outcome = evaluateLiveGuard(guard, { snapshot, args, explain, report });
+        outcome = evaluateLiveGuard(guard, { snapshot, args, system: this.#system, explain, report });
         return outcome;
       } finally {
         if (search && outcome === undefined) search.failed = guardTypeOf(guard);
@@ -96,13 +97,16 @@ class GuardHooks {
 
   #step<T>(snapshot: AnyMachineSnapshot, actor: object, step: () => T): T {
     const outer = this.#listeners;
+    const outerSystem = this.#system;
     const listeners = [...(this.byActor.get(actor) ?? [])].filter((listener) => listener.begin(snapshot));
     if (listeners.length === 0 && !outer) return step();
     this.#listeners = listeners;
+    this.#system = Object(actor).system;
     try {
       return withWrappers(this.#eventless, step);
     } finally {
       this.#listeners = outer;
+      this.#system = outerSystem;
       for (const listener of listeners) listener.end();
     }
   }

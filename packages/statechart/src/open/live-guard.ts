@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot } from 'xstate';
+import { unlessPromise } from '../returned-promise.ts';
 import { not } from '../xstate.ts';
 import type { GuardCall, GuardExplainer } from './guards.ts';
 
@@ -17,6 +18,7 @@ export interface ConditionResult {
 interface Evaluation {
   readonly snapshot: AnyMachineSnapshot;
   readonly args: GuardCall['args'];
+  readonly system: unknown;
   readonly explain: GuardExplainer | undefined;
   report(result: ConditionResult): void;
 }
@@ -30,7 +32,7 @@ export const guardTypeOf = (guard: unknown): string | undefined =>
 
 /** Evaluates a guard with the same calls and errors as XState, and reports each condition and then the whole guard. */
 export function evaluateLiveGuard(guard: unknown, evaluation: Evaluation, place = '', alias?: string): boolean {
-  const { snapshot, explain, report } = evaluation;
+  const { snapshot, system, explain, report } = evaluation;
   const args = { ...evaluation.args };
   const type = guardTypeOf(guard);
   const found = (type === undefined ? guard : snapshot.machine.implementations.guards[type]) as Implementation;
@@ -51,7 +53,7 @@ export function evaluateLiveGuard(guard: unknown, evaluation: Evaluation, place 
   const call = explain?.({ condition: found, args, params });
   let outcome: boolean | undefined;
   try {
-    outcome = Boolean(call?.substitute ? call.substitute() : found(args, params));
+    outcome = Boolean(call?.substitute ? call.substitute() : unlessPromise(found(args, params), system, 'A guard'));
     return outcome;
   } finally {
     report({ condition, outcome: outcome ?? false, threw: outcome === undefined, call });

@@ -1,0 +1,19 @@
+import { SynodError } from './errors.ts';
+import { isPromise } from './realms.ts';
+
+// XState awaits no function of a step: a promise passes as a guard, and assigns nothing. A host must not store that.
+
+/** Holds the keeper in the system of a stored machine. */
+export const KEEPER = Symbol('keeper');
+
+export const asyncError = (subject: string): SynodError =>
+  new SynodError(
+    'MACHINE_ASYNC',
+    `${subject} returns a promise, which XState does not await; make it synchronous, or invoke a promise and use its output.`,
+  );
+
+/** Returns the `result` of a function of a step. @throws SynodError `MACHINE_ASYNC` if the `system` is stored. */
+export function unlessPromise<T>(result: T, system: unknown, subject: string): T {
+  if (typeof result === 'object' && isPromise(result) && KEEPER in Object(system)) throw asyncError(subject);
+  return result;
+}
