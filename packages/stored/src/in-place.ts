@@ -1,5 +1,5 @@
 import { fingerprintOf, isPlainObject } from '@synod/statechart/internal';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import { type ActorRecord, isSame } from '@synod/statechart/internal/host';
 import { lostChangeError } from './errors.ts';
 
 // An action or a promise runs after the save of its step. If it changes a context in place, a further step carries that
@@ -17,7 +17,9 @@ export interface FieldChange {
   readonly isDeleted: boolean;
 }
 
-const areEqual = (one: unknown, other: unknown): boolean => fingerprintOf(one) === fingerprintOf(other);
+/** A fingerprint ignores the order of a Map or a Set, and `isSame` the kind of an object. */
+const areEqual = (one: unknown, other: unknown): boolean =>
+  fingerprintOf(one) === fingerprintOf(other) && isSame(one, other);
 
 /** The fields in which the contexts of two snapshots of the same actors differ. */
 export function changesBetween(old: SnapshotRecord, now: SnapshotRecord, path: readonly string[] = []): FieldChange[] {

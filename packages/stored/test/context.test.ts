@@ -52,6 +52,17 @@ it.each<[string, unknown, (value: never) => unknown, unknown]>([
   expect((await rooms.get('ann'))?.snapshot.context.notes).toEqual(changed);
 });
 
+it.each([
+  ['Set', new Set(['a', 'b']), (set: Set<string>) => set.delete('a') && set.add('a')],
+  ['Map', new Map(Object.entries({ a: 1, b: 2 })), (map: Map<string, number>) => map.delete('a') && map.set('a', 1)],
+])('stores the order that an action gives to a %s in place', async (_, notes, use) => {
+  const actions = ({ context }: Args) => void use(context.notes as never);
+  const rooms = new Table().open(chart({ context: { notes }, on: { USE: { actions } } }));
+  await rooms.create('ann');
+  await rooms.send('ann', { type: 'USE' });
+  expect([...Object((await rooms.get('ann'))?.snapshot.context).notes.keys()]).toEqual(['b', 'a']);
+});
+
 it('shows an action the context of its own place in the step', async () => {
   const shipped: unknown[] = [];
   const ship = ({ context }: Args) => shipped.push([...context.notes]);

@@ -6,7 +6,7 @@ export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
-export { withDefaults, without as withoutPaths } from './context-parts.ts';
+export { isSame, withDefaults, without as withoutPaths } from './context-parts.ts';
 export { copyData } from './copy-data.ts';
 export { StorageDecoder } from './decoder.ts';
 export { deadlineEventsOf } from './delays.ts';
