@@ -66,6 +66,29 @@ it.each([
   expect(JSON.stringify(records)).not.toContain(value);
 });
 
+type Row = { shareToken: string };
+const deep = (row: Row, levels: number): object => (levels === 0 ? row : { inner: deep(row, levels - 1) });
+
+it.each<[string, (rows: Row[]) => unknown]>([
+  ['list', (rows) => rows],
+  ['Set', (rows) => new Set(rows)],
+  ['Map', (rows) => new Map(rows.map((row, at) => [at, row]))],
+  ['object', (rows) => ({ ...rows })],
+  ['deep object', (rows) => deep(rows.at(-1) as Row, 14)],
+])('a copy of a secret that a record omits of a %s is hidden', (_, collect) => {
+  // The inspector forgets a single word as soon as no actor holds it.
+  const rows = Array.from({ length: 300 }, (_, at) => ({ shareToken: at < 299 ? crypto.randomUUID() : 'sesameopens' }));
+  const SHARE = { actions: assign({ link: 'https://example.com/s/sesameopens', rows: () => collect([...rows]) }) };
+  const { actor, records, last } = observeApp(
+    createMachine({ context: { rows: collect(rows) }, on: { SHARE } } as never),
+  );
+  for (const type of ['OTHER', 'SHARE']) actor.send({ type });
+  expect(last('transition').changed.link).toBe('https://example.com/s/(secret)');
+  actor.send({ type: 'OTHER' });
+  actor.send({ type: 'OTHER', text: 'sesameopens' });
+  expect(JSON.stringify(records)).not.toContain('sesameopens');
+});
+
 const PASSWORD = 'plum-kettle-orbit';
 const keeper = createMachine({ context: ({ input }) => input as object });
 const keep = { KEEP: { actions: assign(({ event }) => event.fields) } };

@@ -1,6 +1,7 @@
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor } from 'xstate';
 import { HeldSecrets, type Holding } from './held-secrets.ts';
+import { WHOLE } from './omitted-secrets.ts';
 import { limitsOf, policyOf, type RecordingOptions } from './options.ts';
 import { GETTER, ownValue, readable } from './quiet-reads.ts';
 import { RecentSecrets } from './recent-secrets.ts';
@@ -9,8 +10,6 @@ import type { SecretSet } from './secret-set.ts';
 import { ValueEncoder } from './value-encoder.ts';
 import { leavesOf } from './value-leaves.ts';
 
-/** The limits with which a value is read whole. What lies beyond them is withheld. */
-const WHOLE = { items: 50_000, values: 50_000, characters: 20_000 };
 const MAX_OBJECTS = 20_000;
 
 /** A value that an actor holds, with the object that has it under the last key of `path`. */
@@ -105,7 +104,7 @@ export class SeenSecrets {
     }
   }
 
-  /** Finds all that is hidden in a value, also beyond the limits of a record. */
+  /** Finds all that is hidden in a value, also beyond the limits of a record. What lies beyond `WHOLE` is withheld. */
   #read({ held, unread }: ActorSecrets, holding: Holding, { path, holder, value }: Source, options: RecordingOptions) {
     unread.delete(holding);
     if (value === GETTER) return;

@@ -16,6 +16,7 @@ import { FieldBudget } from './field-budget.ts';
 import type { RawRead } from './guard-reads.ts';
 import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
+import { isData, OmittedSecrets } from './omitted-secrets.ts';
 import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, policyOf, type ValueLimits } from './options.ts';
 import { errorKeys, GETTER, isVueRef, itemsOf, listOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 
@@ -24,6 +25,11 @@ export type KeepOmitted = (owner: object, load: () => unknown) => string;
 
 /** `credential`: texts and numbers are hidden, flags are not. `shown`: the default redaction is off. */
 type Secrecy = 'default' | 'credential' | 'shown';
+
+type Summary = Pick<OmittedValue, 'count' | 'text'>;
+
+/** Encodes an omitted part. */
+type Load = (encoder: ValueEncoder) => unknown;
 
 /** The factor on the limits for a part that is loaded on demand, and for the inputs that a copied test needs. */
 export const LARGE_SCALE = 10;
@@ -51,6 +57,9 @@ export class ValueEncoder {
   #isOnDemand = false;
   /** Whether the current value is inside a reactive object of Vue, where a ref stands for its value. */
   #unwrapsRefs = false;
+  #omitted: OmittedSecrets | undefined;
+  /** Set if it only searches an omitted part for secrets. It names the field and its secrecy. */
+  #searchedPlace: string | undefined;
 
   constructor(options: EncodingOptions, keep: KeepOmitted, path: string[], scale = 1) {
     this.#options = options;
@@ -83,7 +92,7 @@ export class ValueEncoder {
     for (let at = start; at < keys.length; at++) {
       if (depth > 0 && this.#isFull(at - start)) {
         const count = keys.length - at;
-        fields[OMITTED_FIELDS_KEY] = this.#omit(holder, { count }, (next) => next.#fields(holder, 1, keysOf, at));
+        fields[OMITTED_FIELDS_KEY] = this.#cut(holder, { count }, (next) => next.#fields(holder, 1, keysOf, at));
         break;
       }
       const key = keys[at] as string;
@@ -153,7 +162,11 @@ export class ValueEncoder {
     const raw = readable(value, this.#isUntracked);
     if (!raw) return this.#omitObject(value);
     this.#unwrapsRefs ||= raw !== value;
-    return this.#object(raw, depth);
+    if (this.#searchedPlace === undefined) return this.#object(raw, depth);
+    if (!isData(raw)) return null;
+    if (this.#around.length > 0) return this.#object(raw, depth);
+    this.#omitted?.search(raw, this.#path, this.#searchedPlace, () => this.#object(raw, depth));
+    return null;
   }
 
   #object(value: object, depth: number): EncodedValue {
@@ -162,7 +175,8 @@ export class ValueEncoder {
     if (leaf?.$ === 'actor') return this.#options.referTo?.(() => value) ?? leaf;
     if (leaf) return leaf.$ === 'url' ? { ...leaf, text: this.#redacted(leaf.text) } : leaf;
     if (this.#around.includes(value)) return { $: 'cycle' };
-    if (depth > this.#limits.depth || this.#left < 0) return this.#omitObject(value);
+    if (depth > this.#limits.depth || this.#left < 0)
+      return this.#cut(value, { text: classNameOf(value) }, (next) => next.#value(value, 1));
     this.#around.push(value);
     try {
       if (Array.isArray(value)) return this.#items(value, depth);
@@ -300,7 +314,7 @@ export class ValueEncoder {
     const page: T[] = [];
     for (let at = start; at < list.length; at++) {
       if (this.#isFull(page.length))
-        return [...page, this.#omit(owner, { count: list.length - at }, (next) => next.#page(owner, at, 1, encode))];
+        return [...page, this.#cut(owner, { count: list.length - at }, (next) => next.#page(owner, at, 1, encode))];
       page.push(encode(this, list, at, depth));
     }
     return page;
@@ -325,23 +339,44 @@ export class ValueEncoder {
     });
   }
 
-  #omit(
-    owner: object,
-    summary: Pick<OmittedValue, 'count' | 'text'>,
-    load: (encoder: ValueEncoder) => unknown,
-  ): OmittedValue {
-    const path = [...this.#path];
-    const policy = this.#policy;
-    const secrecy = this.#secrecy;
-    const unwrapsRefs = this.#unwrapsRefs;
+  /** Omits what lies beyond a limit, and notes the secrets in it. */
+  #cut(owner: object, summary: Summary, load: Load): OmittedValue {
+    const { noteSecret } = this.#options;
+    const isRecord = noteSecret && !this.#isOnDemand && this.#searchedPlace === undefined;
+    if (isRecord && isData(owner) && this.#around.every(isData)) {
+      this.#omitted ??= new OmittedSecrets(this.#options, noteSecret);
+      const encoder = this.#resumed()(this.#omitted.options, () => '', 1);
+      encoder.#omitted = this.#omitted;
+      encoder.#searchedPlace = `${this.#secrecy} ${this.#path.slice(0, 2)}`;
+      encoder.#left = this.#omitted.left;
+      load(encoder);
+      this.#omitted.left = encoder.#left;
+    }
+    return this.#omit(owner, summary, load);
+  }
+
+  #omit(owner: object, summary: Summary, load: Load): OmittedValue {
+    const resume = this.#resumed();
     const id = this.#keep(owner, () => {
-      const encoder = new ValueEncoder(this.#options, this.#keep, [...path], LARGE_SCALE);
-      encoder.#policy = policy;
-      encoder.#secrecy = secrecy;
-      encoder.#unwrapsRefs = unwrapsRefs;
+      const encoder = resume(this.#options, this.#keep, LARGE_SCALE);
       encoder.#isOnDemand = true;
       return load(encoder);
     });
     return { $: 'more', id, ...summary };
+  }
+
+  /** Returns a function that makes an encoder which goes on at the current place. */
+  #resumed() {
+    const path = [...this.#path];
+    const policy = this.#policy;
+    const secrecy = this.#secrecy;
+    const unwrapsRefs = this.#unwrapsRefs;
+    return (options: EncodingOptions, keep: KeepOmitted, scale: number): ValueEncoder => {
+      const encoder = new ValueEncoder(options, keep, [...path], scale);
+      encoder.#policy = policy;
+      encoder.#secrecy = secrecy;
+      encoder.#unwrapsRefs = unwrapsRefs;
+      return encoder;
+    };
   }
 }
