@@ -1,5 +1,5 @@
 import { createContext, Script } from 'node:vm';
-import { withRealEnvironment } from '@synod/statechart/internal';
+import { withPlace, withRealEnvironment } from '@synod/statechart/internal';
 import { withContextRollback } from '../in-place/as-assign.ts';
 import { realTime } from '../values/real-time.ts';
 import { withGuardResults } from '../world/guard-stubs.ts';
@@ -62,9 +62,8 @@ function withTimeout<T>(run: () => T, timeout: number): T | undefined {
   scope ??= createContext({});
   const context = Object.assign(scope, { run });
   try {
-    return withRealEnvironment(() =>
-      withGuardResults({}, () => CALL.runInContext(context, { timeout, displayErrors: false })),
-    );
+    const call = () => CALL.runInContext(context, { timeout, displayErrors: false });
+    return withRealEnvironment(() => withPlace(undefined, () => withGuardResults({}, call)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     Error.stackTraceLimit = stackTraceLimit;

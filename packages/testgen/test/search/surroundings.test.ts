@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { addressOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, and, assign, createMachine, not } from 'xstate';
 import {
@@ -134,6 +135,7 @@ it('the time limit interrupts an endless step', { tags: 'exhaustive' }, async ()
   const { random } = Math;
   const { ended, tests } = generateTests(subject, { bounds: { seconds: 1 } });
   expect(Math.random).toBe(random);
+  expect(() => addressOf({ system: {} })).toThrow('works only in a machine that system.spawn has started');
   expect([ended, tests.length, await failingTests(subject, tests)]).toEqual(['slow', 1, []]);
   expect(Date.now()).toBeGreaterThanOrEqual(Math.floor(performance.timeOrigin));
 });
