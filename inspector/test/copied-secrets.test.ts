@@ -74,7 +74,7 @@ it.each<[string, (rows: Row[]) => unknown]>([
   ['Set', (rows) => new Set(rows)],
   ['Map', (rows) => new Map(rows.map((row, at) => [at, row]))],
   ['object', (rows) => ({ ...rows })],
-  ['deep object', (rows) => deep(rows.at(-1) as Row, 14)],
+  ['deep object', (rows) => deep(rows.at(-1) as Row, 40)],
 ])('a copy of a secret that a record omits of a %s is hidden', (_, collect) => {
   // The inspector forgets a single word as soon as no actor holds it.
   const rows = Array.from({ length: 300 }, (_, at) => ({ shareToken: at < 299 ? crypto.randomUUID() : 'sesameopens' }));

@@ -6,6 +6,8 @@ import type { NoteSecret } from './record-secrets.ts';
 /** The limits with which a value is read whole. */
 export const WHOLE = { items: 50_000, values: 50_000, characters: 20_000 };
 
+const MAX_DEPTH = 100;
+
 /** Other objects often lead into a framework's internals, so their omitted parts are not searched. */
 export const isData = (value: object): boolean =>
   Array.isArray(value) || isPlainObject(value) || isMap(value) || isSet(value);
@@ -35,7 +37,13 @@ export class OmittedSecrets {
       note(value, path);
     };
     this.#note = note;
-    this.options = { redact, serialize, untrack, noteSecret, limits: WHOLE } as EncodingOptions;
+    this.options = {
+      redact,
+      serialize,
+      untrack,
+      noteSecret,
+      limits: { ...WHOLE, depth: MAX_DEPTH },
+    } as EncodingOptions;
   }
 
   /** Calls `encode`, unless the secrets of the item are known. `place` names what else makes a value secret. */
