@@ -208,12 +208,13 @@ describe('keptMessages', () => {
 it.each([
   ['THROW', { amount: 5 }, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
   ['CREDIT', { amount: 5 }, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
+  ['CREDIT', { items: [5] }, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
   ['CREDIT', 0, 'paying', ['ENTITY_MESSAGE_IN_DOUBT']],
   ['THROW', {}, 'refunded', []],
   ['CREDIT', {}, 'refunded', []],
   ['THROW', undefined, 'refunded', []],
   ['THROW', null, 'refunded', []],
-  ['CREDIT', { amount: undefined }, 'refunded', []],
+  ['CREDIT', { amount: undefined, items: [] }, 'refunded', []],
 ])(
   'a rejected message %s that has created its receiver with %j leaves its sender %s',
   async (type, input, ...expected) => {

@@ -8,7 +8,9 @@ export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
 
 /** Whether the `input` of `sendToEntity` gives a new receiver nothing that the sender could refund. */
 export const isEmptyInput = (input: unknown): boolean =>
-  (isPlainObject(input) ? Object.values(input) : [input]).every((value) => value === undefined || value === null);
+  isPlainObject(input) || Array.isArray(input)
+    ? Object.values(input).every(isEmptyInput)
+    : input === undefined || input === null;
 
 /**
  * A message: a `type`, in PascalCase as in the papers, and fields. The runtime sets `from` and `at` in the messages to
