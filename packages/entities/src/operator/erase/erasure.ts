@@ -48,7 +48,7 @@ const copiesError = (label: string, names: Iterable<string>) =>
 const formerNamesError = (label: string, names: Iterable<string>) =>
   new SynodError(
     'ENTITY_HAS_COPIES',
-    `Nothing was erased, because a migration makes a named field of ${label} from ${listOf(names)}, which it still has under an earlier version; name these fields too.`,
+    `Nothing was erased, because a migration makes a named field of ${label} from ${listOf(names)}, which it still has under an earlier version; name these fields too. That also erases any present field of such a name; to spare one, set copies to "keep" instead.`,
   );
 
 const namedSideRows = (state: RowContent): string[] => [
