@@ -1,6 +1,6 @@
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AnyStateMachine, assign, createActor, createMachine, enqueueActions, not } from 'xstate';
 import { entities } from '../src/index.ts';
 
@@ -38,37 +38,54 @@ it('each host takes an async action, and a guard that the app has replaced', asy
 
 const load = async () => ({ paid: 1 });
 const pay = assign({ paid: 1 });
-const payoutWith = (PAY: object, context: object = { paid: 0 }) =>
-  createMachine({ id: 'payout', context, on: { PAY } });
+// biome-ignore lint/suspicious/noThenProperty: it stands for the query of a database library
+const query = () => ({ then: () => {} });
+const on = (PAY: object) => ({ on: { PAY } });
 
-const PROMISING = [
-  ['a guard', payoutWith({ guard: () => never(), actions: pay })],
-  ['a part of a guard', payoutWith({ guard: not((() => never()) as never), actions: pay })],
-  ['an assign', payoutWith({ actions: assign(() => load()) })],
-  ['an enqueued assign', payoutWith({ actions: enqueueActions(({ enqueue }) => enqueue.assign(load as never)) })],
-  ['enqueueActions', payoutWith({ actions: enqueueActions(async ({ enqueue }) => enqueue(await (pay as never))) })],
-  ['a check', payoutWith({ actions: enqueueActions(({ check }) => void check(never as never)) })],
-  ['the context', payoutWith({}, load)],
-] as const;
+const PROMISING: [string, () => object][] = [
+  ['a guard', () => on({ guard: () => never(), actions: pay })],
+  ['a named guard', () => on({ guard: { type: 'may', params: 1 }, actions: pay })],
+  ['a part of a guard', () => on({ guard: not((() => never()) as never), actions: pay })],
+  ['a guard with a query', () => on({ guard: query, actions: pay })],
+  ['a guard at the start', () => ({ initial: 'a', states: { a: { always: { guard: 'may', target: 'b' } }, b: {} } })],
+  ['an assign', () => on({ actions: assign(() => load()) })],
+  ['an enqueued assign', () => on({ actions: enqueueActions(({ enqueue }) => enqueue.assign(load as never)) })],
+  ['enqueueActions', () => on({ actions: enqueueActions(async ({ enqueue }) => enqueue(await (pay as never))) })],
+  ['a check', () => on({ actions: enqueueActions(({ check }) => void check(never as never)) })],
+  ['the context', () => ({ context: load })],
+];
 
-it.each(PROMISING)('no host stores a step in which %s returns a promise', async (_, machine) => {
-  const system = await createSystem({ node: 'a', storage: createMemoryStorage(), log: () => {} });
-  onTestFinished(() => system.shutdown());
-  const rows = new Map<unknown, never>();
-  const stored = storedMachine({
-    machine,
-    load: (id) => rows.get(id),
-    save: (id, { snapshot }) => !!rows.set(id, { snapshot, revision: 1 } as never),
+type System = Awaited<ReturnType<typeof createSystem>>;
+
+const PAY = { type: 'PAY' };
+
+/** Each gets a machine of its own, because a host hooks the machine that it runs. */
+const HOSTS: Record<string, (machine: AnyStateMachine, system: System) => Promise<unknown>> = {
+  async stored(machine) {
+    const rows = new Map<unknown, never>();
+    const stored = storedMachine({
+      machine,
+      load: (id) => rows.get(id),
+      save: (id, { snapshot }) => !!rows.set(id, { snapshot, revision: 1 } as never),
+    });
+    return stored.create('1').then(() => stored.send('1', PAY));
+  },
+  async entities(machine, system) {
+    const entity = (await entities({ system, name: 'payout', machine })).get('1');
+    return entity.create().then(() => entity.send(PAY));
+  },
+  persist: async (machine, system) => (await system.spawn('persisted', machine, { persist: true })).dispatch(PAY),
+};
+
+describe.each(Object.entries(HOSTS))('%s', (_, run) => {
+  it.each(PROMISING)('stores no step in which %s returns a promise', async (_, config) => {
+    const system = await createSystem({ node: 'a', storage: createMemoryStorage(), log: () => {} });
+    onTestFinished(() => system.shutdown());
+    const guards = { may: (() => never()) as never };
+    const machine = createMachine({ id: 'payout', context: { paid: 0 }, ...config() }, { guards });
+    await expect(run(machine, system)).rejects.toThrow('returns a promise, which XState does not await');
+    const plain = createActor(machine).start();
+    plain.send(PAY);
+    expect(plain.getSnapshot().status).toBe('active');
   });
-  const entity = (await entities({ system, name: 'payout', machine })).get('1');
-  const PAY = { type: 'PAY' };
-  const calls = [
-    () => stored.create('1').then(() => stored.send('1', PAY)),
-    () => entity.create().then(() => entity.send(PAY)),
-    () => system.spawn('persisted', machine, { persist: true }).then((actor) => actor.dispatch(PAY)),
-  ];
-  for (const call of calls) await expect(call()).rejects.toThrow('returns a promise, which XState does not await');
-  const plain = createActor(machine).start();
-  plain.send(PAY);
-  expect(plain.getSnapshot().status).toBe('active');
 });

@@ -1,5 +1,4 @@
 import { SynodError } from './errors.ts';
-import { isPromise } from './realms.ts';
 
 // XState awaits no function of a step: a promise passes as a guard, and assigns nothing. A host must not store that.
 
@@ -12,8 +11,12 @@ export const asyncError = (subject: string): SynodError =>
     `${subject} returns a promise, which XState does not await; make it synchronous, or invoke a promise and use its output.`,
   );
 
+/** The query of a database library is often no promise, but is awaited like one. */
+export const isThenable = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
+
 /** Returns the `result` of a function of a step. @throws SynodError `MACHINE_ASYNC` if the `system` is stored. */
 export function unlessPromise<T>(result: T, system: unknown, subject: string): T {
-  if (typeof result === 'object' && isPromise(result) && KEEPER in Object(system)) throw asyncError(subject);
+  if (isThenable(result) && KEEPER in Object(system)) throw asyncError(subject);
   return result;
 }

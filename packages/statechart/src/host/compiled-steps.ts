@@ -8,6 +8,7 @@ import { machineAndDescendants } from '../open/functions.ts';
 import { hasGuardListener } from '../open/guard-hooks.ts';
 import { mergeContext } from './assign-hook.ts';
 import { hookDelays, isHookedAction, isHosted } from './delays.ts';
+import { hookGuards } from './synchronous-guards.ts';
 
 /** Parallel states can form countless configurations. Beyond this number, XState takes the steps of a machine again. */
 const MAX_CONFIGURATIONS = 2_000;
@@ -30,6 +31,7 @@ export function compileHostedSteps(machine: AnyStateMachine): void {
 function replaceTransition(machine: AnyStateMachine): void {
   compiled.add(machine);
   hookDelays(machine);
+  hookGuards(machine);
   const interpret = machine.transition;
   // XState reports the mistakes of a chart, some of them only when a step meets them.
   let configurations = unlessThrown(() => new ConfigurationCache(machine, HOSTED_ACTORS, CONTEXTS));

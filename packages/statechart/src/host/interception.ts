@@ -12,6 +12,7 @@ import { hookDelays } from './delays.ts';
 import { initWithOwnContext } from './initial-context.ts';
 import { type InternalActor, isMachineSnapshot, originalMethodsOf, type SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
+import { hookGuards, withCheckedGuards } from './synchronous-guards.ts';
 
 // Redirects methods of XState's actors and of their system to an interceptor.
 // All actors share these functions, because closures cost memory.
@@ -96,7 +97,10 @@ const ACTOR_METHODS = {
 };
 
 function initState(this: InternalActor, persisted?: object): void {
-  if (!persisted) return initWithOwnContext(this, of(this).keeper as ContextKeeper);
+  if (!persisted) {
+    const start = () => initWithOwnContext(this, of(this).keeper as ContextKeeper);
+    return isMachine(this.logic) ? withCheckedGuards(this.logic, start) : start();
+  }
   const init = (snapshot: unknown) => originalMethodsOf(this)._initState.call(this, snapshot);
   if (!isMachine(this.logic) || isPlainObject(this.logic)) return init(persisted);
   // XState would search the whole context for references to children, which a host resolves itself.
@@ -113,7 +117,10 @@ export function interceptActor(actor: InternalActor, keeper: ContextKeeper | und
   scope.emit = (event) => of(actor).onEmit(actor, event, emit);
   if (isMachine(actor.logic)) hookDelays(actor.logic);
   if (keeper) {
-    if (isMachine(actor.logic)) hookAssigns(actor.logic);
+    if (isMachine(actor.logic)) {
+      hookAssigns(actor.logic);
+      hookGuards(actor.logic);
+    }
     actor.logic = containedLogic(actor.logic, of);
     actor._initState = initState;
   }

@@ -1,0 +1,88 @@
+import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { machineAndDescendants } from '../open/functions.ts';
+import { hasGuardListener } from '../open/guard-hooks.ts';
+import { asyncError, isThenable, KEEPER } from '../returned-promise.ts';
+
+// A guard that returns a promise would always pass. Compiled and traced steps check the results of guards themselves.
+
+type Guard = (...args: unknown[]) => unknown;
+
+/** The field in which XState finds one of the app's guards, and a function that checks its result. */
+interface GuardSlot {
+  readonly holder: object;
+  readonly key: string;
+  readonly guard: Guard;
+  readonly checking: Guard;
+}
+
+function checkingFor(guard: Guard): Guard {
+  const checking: Guard = (args, params) => {
+    const result = guard(args, params);
+    if (isThenable(result)) throw asyncError('A guard');
+    return result;
+  };
+  // The outcome of a refused event names its guards.
+  return Object.defineProperty(checking, 'name', { value: guard.name });
+}
+
+/** The guards under the given keys, and those within `and`, `or` and `not`. */
+const slotsIn = (holder: object, keys = Object.keys(holder)): GuardSlot[] =>
+  keys.flatMap((key) => {
+    const guard = Reflect.get(holder, key);
+    if (typeof guard !== 'function') return [];
+    return 'check' in guard ? slotsIn(guard.guards ?? []) : { holder, key, guard, checking: checkingFor(guard) };
+  });
+
+const slotsBelow = ({ transitions, always = [], states }: AnyStateNode): GuardSlot[] => [
+  ...[...transitions.values(), always].flat().flatMap((transition) => slotsIn(transition, ['guard'])),
+  ...Object.values(states).flatMap(slotsBelow),
+];
+
+const known = new WeakMap<AnyStateMachine, readonly GuardSlot[]>();
+
+function slotsOf(machine: AnyStateMachine): readonly GuardSlot[] {
+  let slots = known.get(machine);
+  if (!slots) {
+    slots = [...slotsIn(machine.implementations.guards), ...slotsBelow(machine.root)];
+    known.set(machine, slots);
+  }
+  return slots;
+}
+
+const checked = new WeakSet<AnyStateMachine>();
+
+/** Finds an async function among the guards, before any step. @throws SynodError `MACHINE_ASYNC`. */
+export function checkSynchronous(root: AnyStateMachine): void {
+  if (checked.has(root)) return;
+  for (const machine of machineAndDescendants(root))
+    if (slotsOf(machine).some(({ guard }) => Object(guard)[Symbol.toStringTag] === 'AsyncFunction'))
+      throw asyncError(`A guard of the machine "${machine.id}"`);
+  checked.add(root);
+}
+
+/** The guards are replaced only during `step`, because tools read their code, and `createActor` runs them too. */
+export function withCheckedGuards<T>(machine: AnyStateMachine, step: () => T): T {
+  const slots = slotsOf(machine).filter(({ holder, key, guard }) => Reflect.get(holder, key) === guard);
+  for (const { holder, key, checking } of slots) Reflect.set(holder, key, checking);
+  try {
+    return step();
+  } finally {
+    for (const { holder, key, guard } of slots) Reflect.set(holder, key, guard);
+  }
+}
+
+const hooked = new WeakSet<AnyStateMachine>();
+
+/** Checks the guards in the steps that XState takes for the stored actors of a machine. */
+export function hookGuards(machine: AnyStateMachine): void {
+  if (hooked.has(machine)) return;
+  hooked.add(machine);
+  if (slotsOf(machine).length === 0) return;
+  const interpret = machine.transition;
+  function transition(snapshot: AnyMachineSnapshot, event: EventObject, scope: AnyActorScope): AnyMachineSnapshot {
+    const step = () => interpret.call(machine, snapshot, event, scope);
+    const isChecked = KEEPER in Object(scope?.system) && !hasGuardListener(machine, scope.self);
+    return isChecked ? withCheckedGuards(machine, step) : step();
+  }
+  Reflect.defineProperty(machine, 'transition', { value: transition, writable: true, configurable: true });
+}
