@@ -65,9 +65,11 @@ export const requestOf = (user: string, line: string, body?: unknown, headers = 
 
 /** Returns a function that reads a stream's next message, or undefined at its end. */
 export function messagesOf({ body }: Response) {
+  // Node cancels a body that nobody has begun to read, once its response is garbage.
+  const chunks = body?.values() ?? [];
   async function* read() {
     let rest = '';
-    for await (const chunk of body ?? []) {
+    for await (const chunk of chunks) {
       const events = (rest + Buffer.from(chunk)).split('\n\n');
       rest = events.pop() ?? '';
       for (const event of events) if (!event.startsWith(':')) yield JSON.parse(event.slice('data: '.length));
