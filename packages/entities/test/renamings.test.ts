@@ -2,8 +2,9 @@
 
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
+import * as v from 'valibot';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, raise, setup } from 'xstate';
 import { type Entities, entities } from '../src/index.ts';
 import { serveEntities } from '../src/web/server/index.ts';
 
@@ -91,6 +92,31 @@ describe.each([
     const before = note(({ input }: Given) => ({ name: Object(input.author).name, hidden: input.hidden }));
     const after = note(({ input }: Given) => ({ name: Object(input.author).name, isPrivate: input.isPrivate }));
     await expect(upgrade(before, after)).rejects.toThrow(RENAMED);
+  });
+
+  describe('whose context spreads an input with a schema', () => {
+    const flag = v.optional(v.boolean(), false);
+    const taking = (fields: v.ObjectEntries, defaults = {}): AnyStateMachine => {
+      const schema = v.object({ owner: v.string(), ...fields });
+      return setup({ schemas: { input: schema, context: schema } }).createMachine({
+        context: ({ input }) => ({ ...defaults, ...input }),
+        on: { TAG: { actions: assign({ tag: 'own' }) }, READ: {} },
+      } as never) as never;
+    };
+
+    test.each([{}, { version: 2 }])('waits for a renamed field with %j', async (versions) => {
+      await expect(upgrade(taking({ hidden: flag }), taking({ isPrivate: flag }), versions)).rejects.toThrow(RENAMED);
+    });
+
+    test('goes on after a migration, and with a further or a removed field', async () => {
+      const contextIn = (fields: v.ObjectEntries, versions: object = { version: 2 }, defaults = {}) =>
+        upgrade(taking({ hidden: flag }), taking(fields, defaults), versions);
+      const context = ({ hidden, ...rest }: { hidden: boolean }) => ({ ...rest, isPrivate: hidden });
+      expect(await contextIn({ isPrivate: flag }, to2({ context }))).toMatchObject({ isPrivate: true });
+      expect(await contextIn({ hidden: flag, isPinned: flag })).toMatchObject({ hidden: true, isPinned: false });
+      expect(await contextIn({ hidden: flag, tip: v.optional(v.number()) }, {}, { tip: 0 })).toMatchObject({ tip: 0 });
+      expect(await contextIn({})).toMatchObject({ owner: 'ann', tag: 'own' });
+    });
   });
 
   const nested = (settings: object | null, rest = {}) => note({ owner: 'ann', settings, ...rest });

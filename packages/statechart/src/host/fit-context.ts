@@ -29,7 +29,7 @@ export function fitContext(
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
   const initial = initialContextOf(machine);
-  const left = leftFieldsIn(snapshot.context, formerFields ?? [], initial.context);
+  const left = leftFieldsIn(snapshot.context, formerFields ?? [], initial.whole);
   // A migration may change the context in place.
   const original = left.length > 0 ? copyOfInitial(snapshot.context) : undefined;
   const context = convert(snapshot.context);

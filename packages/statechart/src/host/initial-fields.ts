@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
-import { contextFor, createPlaceholder } from './placeholder.ts';
+import { contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
 import type { ActorIdPath, ActorRecord, SnapshotRecord } from './record.ts';
 
 // A record has the names of the context fields with which its machines begin, so that a restore sees a change.
@@ -31,23 +31,30 @@ export const fieldAt = (context: unknown, path: string): unknown =>
 
 interface InitialContext {
   readonly context: unknown;
+  /** It also has the fields that come from the input with a spread, as far as `inputSchema` shows them. */
+  readonly whole: unknown;
   readonly names: readonly string[];
+  readonly inputSchema?: unknown;
 }
 
 const known = new WeakMap<object, InitialContext>();
 const NONE: readonly string[] = [];
-const NO_CONTEXT: InitialContext = { context: undefined, names: NONE };
+const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE };
 
 /**
  * A function gets a placeholder as its input, and has no fields if it throws on that. A real creation would not do,
  * because its fields may depend on its input: two creations of one machine could then look like a renaming.
  */
-export function initialContextOf({ config: { context: given } }: AnyStateMachine): InitialContext {
+export function initialContextOf({ config: { context: given }, schemas }: AnyStateMachine): InitialContext {
   if (!given) return NO_CONTEXT;
+  const inputSchema: unknown = Object(schemas).input;
   let initial = known.get(given);
-  if (!initial) {
-    const context = typeof given === 'function' ? contextFor(given, createPlaceholder()) : given;
-    initial = { context, names: fieldPathsOf(context) };
+  if (!initial || initial.inputSchema !== inputSchema) {
+    const isFunction = typeof given === 'function';
+    const context = isFunction ? contextFor(given, createPlaceholder()) : given;
+    const input = isFunction && placeholderOfSchema(inputSchema);
+    const whole = (isFunction && input && contextFor(given, input)) || context;
+    initial = { context, whole, names: fieldPathsOf(whole), inputSchema };
     known.set(given, initial);
   }
   return initial;

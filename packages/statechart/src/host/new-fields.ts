@@ -66,7 +66,9 @@ export function newFieldsOf(
   const isFunction = typeof machine.config.context === 'function';
   const isGiven = (field: string) =>
     (former && !former.includes(field)) || (!isFunction && Object.hasOwn(initial.context as object, field));
-  const lacking = initial.names.filter((field) => hasFieldAt(context, field) === false && isGiven(field));
+  const lacking = initial.names.filter(
+    (field) => hasFieldAt(context, field) === false && isGiven(field) && hasFieldAt(initial.context, field),
+  );
   return isFunction && lacking.length > 0 ? constantsAmong(lacking, machine, context) : lacking;
 }
 

@@ -36,3 +36,16 @@ export function contextFor(factory: ContextFactory, input: unknown): unknown {
   const context = unlessThrown(() => factory({ input, self: any, spawn: any }));
   return isPromise(context) ? void context.catch(() => {}) : context;
 }
+
+/** A placeholder whose own fields are those that a Standard Schema looks for, so that a spread copies them. */
+export function placeholderOfSchema(schema: unknown): object | undefined {
+  const any = Object(createPlaceholder());
+  const fields: Record<string, unknown> = {};
+  const note = (_: object, key: string | symbol): undefined => {
+    if (typeof key === 'string' && !(key in fields)) fields[key] = any;
+  };
+  const empty = new Proxy({}, { get: note, has: (_, key) => !!note(_, key) });
+  const result = unlessThrown(() => Object(schema)['~standard']?.validate(empty));
+  if (isPromise(result)) result.catch(() => {});
+  return Object.keys(fields).length > 0 ? new Proxy({ ...fields }, { get: (_, key) => any[key] }) : undefined;
+}
