@@ -5,37 +5,6 @@ import { type AnyStateMachine, assign, createActor, createMachine, enqueueAction
 import { entities } from '../src/index.ts';
 
 const never = async () => false;
-const machineWith = (PAY: object, given?: object) => createMachine({ id: 'payout', on: { PAY } }, given);
-
-async function outcomesOf(machine: AnyStateMachine) {
-  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
-  onTestFinished(() => system.shutdown());
-  const hosts = [
-    async () => storedMachine({ machine, load: () => undefined, save: () => true }),
-    async () => entities({ system, name: 'payout', machine }),
-    async () => system.spawn('persisted', machine, { persist: true }),
-  ];
-  const results = await Promise.allSettled(hosts.map((open) => open()));
-  return results.map((result) => (result.status === 'rejected' ? result.reason.code : 'opened'));
-}
-
-it.each([
-  ['an inline guard', machineWith({ guard: never })],
-  ['a named guard', machineWith({ guard: 'may' }, { guards: { may: never } })],
-  ['a part of a guard', machineWith({ guard: not(never as never) })],
-  [
-    'the guard of a child',
-    createMachine({ invoke: { src: 'pay' } }, { actors: { pay: machineWith({ guard: never }) } }),
-  ],
-])('no host stores a machine if %s is async', async (_, machine) => {
-  expect(await outcomesOf(machine)).toEqual(['MACHINE_ASYNC', 'MACHINE_ASYNC', 'MACHINE_ASYNC']);
-});
-
-it('each host takes an async action, and a guard that the app has replaced', async () => {
-  const machine = machineWith({ guard: 'may', actions: async () => {} }, { guards: { may: never } });
-  expect(await outcomesOf(machine.provide({ guards: { may: () => true } }))).toEqual(['opened', 'opened', 'opened']);
-});
-
 const load = async () => ({ paid: 1 });
 const pay = assign({ paid: 1 });
 // biome-ignore lint/suspicious/noThenProperty: it stands for the query of a database library
@@ -44,6 +13,7 @@ const on = (PAY: object) => ({ on: { PAY } });
 
 const PROMISING: [string, () => object][] = [
   ['a guard', () => on({ guard: () => never(), actions: pay })],
+  ['an async guard', () => on({ guard: never, actions: pay })],
   ['a named guard', () => on({ guard: { type: 'may', params: 1 }, actions: pay })],
   ['a part of a guard', () => on({ guard: not((() => never()) as never), actions: pay })],
   ['a guard with a query', () => on({ guard: query, actions: pay })],
@@ -78,6 +48,18 @@ const HOSTS: Record<string, (machine: AnyStateMachine, system: System) => Promis
 };
 
 describe.each(Object.entries(HOSTS))('%s', (_, run) => {
+  it('runs a machine with an async action, and an async guard that no step asks', async () => {
+    const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
+    onTestFinished(() => system.shutdown());
+    const guards = { unused: never as never };
+    const machine = createMachine(
+      { context: { paid: 0 }, ...on({ actions: [pay, load] }) } as never,
+      { guards } as never,
+    );
+    const answer = Object(await run(machine, system));
+    expect((answer.snapshot ?? answer).context).toEqual({ paid: 1 });
+  });
+
   it.each(PROMISING)('stores no step in which %s returns a promise', async (_, config) => {
     const system = await createSystem({ node: 'a', storage: createMemoryStorage(), log: () => {} });
     onTestFinished(() => system.shutdown());

@@ -1,6 +1,5 @@
 import { checkOptions, checkSupported, isMachine, SynodError } from '@synod/statechart/internal';
 import {
-  checkSynchronous,
   checkVersions,
   type InternalActor,
   type InvalidOption,
@@ -52,7 +51,6 @@ export function readSettings(options: AnyOptions): Settings {
   const { machine, version = 1, migrate, plainVersion, onCommit, onError = logError, inspect, now } = options;
   checkSupported(machine);
   if (!isMachine(machine)) throw invalidOption('machine', 'use the result of createMachine');
-  checkSynchronous(machine);
   checkVersions(options);
   if (plainVersion !== undefined && !(Number.isInteger(plainVersion) && plainVersion >= 1 && plainVersion <= version))
     throw invalidOption('plainVersion', `use a whole number from 1 to ${version}`);

@@ -2,13 +2,7 @@ import { type Address, type Protocol, SynodError } from '@synod/protocol';
 import { isProtocol } from '@synod/protocol/internal/define';
 import { impureProtocol } from '@synod/protocol/internal/host';
 import { checkSupported, liveActorReasonOf } from '@synod/statechart/internal';
-import {
-  checkSynchronous,
-  checkVersions,
-  hasRules,
-  pureEngineFor,
-  warnOfUnknownNames,
-} from '@synod/statechart/internal/host';
+import { checkVersions, hasRules, pureEngineFor, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';
@@ -31,7 +25,6 @@ export function createCell(
 ): Cell {
   checkSupported(isProtocol(logic) ? logic.machine : logic);
   if (!isProtocol(logic)) {
-    if (options.persist) checkSynchronous(logic);
     checkVersions(options);
     if (options.migrate) warnOfUnknownNames(logic, options, host);
     if (!options.persist && hasRules(logic) && !liveActorReasonOf(logic)) throw protocolRequired(logic);

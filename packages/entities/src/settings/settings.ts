@@ -4,7 +4,6 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import {
   type ArgumentSchemas,
-  checkSynchronous,
   checkVersions,
   compileHostedSteps,
   warnOfUnknownNames,
@@ -84,7 +83,6 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   checkSupported(machine);
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
-  checkSynchronous(machine);
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
   const { fields, redact = [] } = options;
   if ((options.inheritAsyncContext ?? false) !== false)

@@ -86,7 +86,6 @@ export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { ACTOR, BUFFER, CHILD, ERASED, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
 export type { Successor } from './successor.ts';
-export { checkSynchronous } from './synchronous-guards.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { type DeferredEffect, StepTransaction, type StepTrigger } from './transaction.ts';
 export { inRealTime, withWallClock } from './wall-clock.ts';

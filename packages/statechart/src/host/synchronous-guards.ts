@@ -1,5 +1,4 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
-import { machineAndDescendants } from '../open/functions.ts';
 import { hasGuardListener } from '../open/guard-hooks.ts';
 import { asyncError, isThenable, KEEPER } from '../returned-promise.ts';
 
@@ -47,17 +46,6 @@ function slotsOf(machine: AnyStateMachine): readonly GuardSlot[] {
     known.set(machine, slots);
   }
   return slots;
-}
-
-const checked = new WeakSet<AnyStateMachine>();
-
-/** Finds an async function among the guards, before any step. @throws SynodError `MACHINE_ASYNC`. */
-export function checkSynchronous(root: AnyStateMachine): void {
-  if (checked.has(root)) return;
-  for (const machine of machineAndDescendants(root))
-    if (slotsOf(machine).some(({ guard }) => Object(guard)[Symbol.toStringTag] === 'AsyncFunction'))
-      throw asyncError(`A guard of the machine "${machine.id}"`);
-  checked.add(root);
 }
 
 /** The guards are replaced only during `step`, because tools read their code, and `createActor` runs them too. */
