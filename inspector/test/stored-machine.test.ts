@@ -29,3 +29,20 @@ it('records the steps of a stored machine under the id of their row', async () =
     { actor: '17@app', event: 'SHIP' },
   ]);
 });
+
+it('refuses an async guard of a stored machine also while it explains guards', async () => {
+  const observer = new AppObserver('app');
+  observer.subscribe(() => {});
+  const table = new Map<string, { snapshot: object; revision: number }>();
+  const doors = storedMachine({
+    machine: createMachine({
+      initial: 'locked',
+      states: { locked: { on: { OPEN: { guard: (async () => false) as never, target: 'open' } } }, open: {} },
+    }),
+    load: (id) => table.get(id),
+    save: (id, { snapshot }, revision = 0) => !!table.set(id, { snapshot, revision: revision + 1 }),
+    inspect: (event) => observer.next(event as never),
+  });
+  await doors.create('1');
+  await expect(doors.send('1', { type: 'OPEN' })).rejects.toThrow('A guard returns a promise');
+});

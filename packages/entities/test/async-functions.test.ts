@@ -60,6 +60,15 @@ describe.each(Object.entries(HOSTS))('%s', (_, run) => {
     expect((answer.snapshot ?? answer).context).toEqual({ paid: 1 });
   });
 
+  // Vitest fails for an unhandled rejection.
+  it('handles the rejection of a refused guard', async () => {
+    const system = await createSystem({ node: 'a', storage: createMemoryStorage(), log: () => {} });
+    onTestFinished(() => system.shutdown());
+    const machine = createMachine(on({ guard: () => Promise.reject(new Error('offline')) }) as never);
+    await expect(run(machine, system)).rejects.toThrow('returns a promise');
+    await new Promise(setImmediate);
+  });
+
   it.each(PROMISING)('stores no step in which %s returns a promise', async (_, config) => {
     const system = await createSystem({ node: 'a', storage: createMemoryStorage(), log: () => {} });
     onTestFinished(() => system.shutdown());

@@ -1,6 +1,6 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { hasGuardListener } from '../open/guard-hooks.ts';
-import { asyncError, isThenable, KEEPER } from '../returned-promise.ts';
+import { KEEPER, synchronous } from '../returned-promise.ts';
 
 // A guard that returns a promise would always pass. Compiled and traced steps check the results of guards themselves.
 
@@ -15,11 +15,7 @@ interface GuardSlot {
 }
 
 function checkingFor(guard: Guard): Guard {
-  const checking: Guard = (args, params) => {
-    const result = guard(args, params);
-    if (isThenable(result)) throw asyncError('A guard');
-    return result;
-  };
+  const checking: Guard = (args, params) => synchronous(guard(args, params), 'A guard');
   // The outcome of a refused event names its guards.
   return Object.defineProperty(checking, 'name', { value: guard.name });
 }

@@ -53,7 +53,7 @@ export function evaluateLiveGuard(guard: unknown, evaluation: Evaluation, place 
   const call = explain?.({ condition: found, args, params });
   let outcome: boolean | undefined;
   try {
-    outcome = Boolean(call?.substitute ? call.substitute() : unlessPromise(found(args, params), system, 'A guard'));
+    outcome = Boolean(unlessPromise(call?.substitute ? call.substitute() : found(args, params), system, 'A guard'));
     return outcome;
   } finally {
     report({ condition, outcome: outcome ?? false, threw: outcome === undefined, call });
