@@ -172,7 +172,7 @@ export function migrationsFrom(from: number, { migrate = {} }: Versions): readon
       `${MISSING_MIGRATION} ${missing} any more; put it back, or write "${missing}: {}" to convert nothing`,
     );
   const later = Object.entries(migrate).filter(([version]) => Number(version) >= from);
-  if (later.some(([version, migration]) => Number(version) > missing && Object.keys(migration).length > 0))
+  if (later.some(([version]) => Number(version) > missing))
     throw new Error(
       `${MISSING_MIGRATION} ${missing}, but has a later one; add the entry that version ${missing + 1} had, or "${missing}: {}" if it had none`,
     );

@@ -138,8 +138,7 @@ const namesOf = ({ states = {}, ids = {}, delays = {}, children = {}, actors = {
 
 /** Returns why a record would not restore whatever its values are: a state, a timer or a child does not fit. */
 export function structuralFailureOf({ machine, version, migrate = {} }: Release, record: ActorRecord) {
-  // An empty entry stays empty, because only such a one may follow a missing entry.
-  const names = Object.entries(migrate).map(([from, each]) => [from, Object.keys(each).length ? namesOf(each) : each]);
+  const names = Object.entries(migrate).map(([from, each]) => [from, namesOf(each)]);
   let isCreated = false;
   const inspect = () => {
     isCreated = true;
