@@ -94,18 +94,37 @@ describe.each([
     await expect(upgrade(before, after)).rejects.toThrow(RENAMED);
   });
 
+  test('waits if the entry of its version is missing before an empty one', async () => {
+    await expect(upgrade(hidden, hidden, { version: 3, migrate: { 2: {} } })).rejects.toThrow('no entry for version 1');
+  });
+
   describe('whose context spreads an input with a schema', () => {
     const flag = v.optional(v.boolean(), false);
     const taking = (fields: v.ObjectEntries, defaults = {}): AnyStateMachine => {
       const schema = v.object({ owner: v.string(), ...fields });
       return setup({ schemas: { input: schema, context: schema } }).createMachine({
-        context: ({ input }) => ({ ...defaults, ...input }),
+        context: ({ input }: Given) => ({ ...defaults, ...input }),
         on: { TAG: { actions: assign({ tag: 'own' }) }, READ: {} },
       } as never) as never;
     };
 
     test.each([{}, { version: 2 }])('waits for a renamed field with %j', async (versions) => {
       await expect(upgrade(taking({ hidden: flag }), taking({ isPrivate: flag }), versions)).rejects.toThrow(RENAMED);
+    });
+
+    test.each([
+      ['no schema', undefined],
+      [
+        'a union',
+        v.variant(
+          'owner',
+          ['ann', 'bob'].map((owner) => v.object({ owner: v.literal(owner), hidden: flag })),
+        ),
+      ],
+    ])('goes on with %s, and a further initial field', async (_, input) => {
+      const context = ({ input }: Given) => ({ ...input, tags: [], seen: input.seen });
+      const after = setup({ schemas: { input } }).createMachine({ context, on: { READ: {} } } as never);
+      expect(await upgrade(taking({ hidden: flag }), after as never)).toMatchObject({ hidden: true, tags: [] });
     });
 
     test('goes on after a migration, and with a further or a removed field', async () => {

@@ -2,7 +2,8 @@ import {
   type EventOutcome,
   hasFieldAt,
   hasOtherFields,
-  initialFieldNamesOf,
+  initialFieldPathsOf,
+  pathOfName,
   StorageDecoder,
   withoutPaths,
 } from '@synod/statechart/internal/host';
@@ -36,9 +37,10 @@ function isRenamed({ machine, version }: EntitySettings, stored: StoredSnapshot)
   // An entity that does not fit its owner's machine is unmigrated.
   if (storedBy < version || !hasOtherFields(initialFields, machine)) return false;
   if (storedBy === version && error !== undefined && isMismatch(error)) return false;
-  const own = initialFieldNamesOf(machine);
-  const isGone = (field: string) => !initialFields?.includes(field) && hasFieldAt(stored.context, field) === false;
-  return own.some(isGone) && !!initialFields?.some((field) => !own.includes(field));
+  const own = initialFieldPathsOf(machine);
+  const theirs = initialFields?.map(pathOfName) ?? [];
+  const isGone = (field: string) => !theirs.includes(field) && hasFieldAt(stored.context, field) === false;
+  return own.some(isGone) && theirs.some((field) => !own.includes(field));
 }
 
 /**
@@ -130,7 +132,7 @@ export class SnapshotCopy {
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
     const isForeign = () =>
-      initialFieldNamesOf(this.#settings.machine).some((field) => hasFieldAt(this.context, field) === false);
+      initialFieldPathsOf(this.#settings.machine).some((field) => hasFieldAt(this.context, field) === false);
     return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign());
   }
 

@@ -10,7 +10,7 @@ import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
-import { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
+import { comparablePaths, describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
 import { ERASED } from './storable.ts';
 
 /**
@@ -29,7 +29,7 @@ export function fitContext(
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
   const initial = initialContextOf(machine);
-  const left = leftFieldsIn(snapshot.context, formerFields ?? [], initial.whole);
+  const left = leftFieldsIn(snapshot.context, comparablePaths(formerFields ?? [], initial.names), initial.whole);
   // A migration may change the context in place.
   const original = left.length > 0 ? copyOfInitial(snapshot.context) : undefined;
   const context = convert(snapshot.context);

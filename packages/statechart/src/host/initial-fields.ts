@@ -29,6 +29,13 @@ export function hasFieldAt(context: unknown, path: string): boolean | undefined 
 export const fieldAt = (context: unknown, path: string): unknown =>
   (path in Object(context) ? [path] : path.split('.')).reduce((outer, key) => Object(outer)[key], context);
 
+/** Marks the name of a field that only a spread of the input gives. No path begins with it. */
+const SPREAD = '...';
+
+export const isSpreadName = (name: string): boolean => name.startsWith(SPREAD);
+
+export const pathOfName = (name: string): string => (isSpreadName(name) ? name.slice(SPREAD.length) : name);
+
 interface InitialContext {
   readonly context: unknown;
   /** It also has the fields that come from the input with a spread, as far as `inputSchema` shows them. */
@@ -54,13 +61,17 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
     const context = isFunction ? contextFor(given, createPlaceholder()) : given;
     const input = isFunction && placeholderOfSchema(inputSchema);
     const whole = (isFunction && input && contextFor(given, input)) || context;
-    initial = { context, whole, names: fieldPathsOf(whole), inputSchema };
+    const own = fieldPathsOf(context);
+    const spread = fieldPathsOf(whole).flatMap((path) => (own.includes(path) ? [] : SPREAD + path));
+    initial = { context, whole, names: [...own, ...spread], inputSchema };
     known.set(given, initial);
   }
   return initial;
 }
 
 export const initialFieldNamesOf = (machine: AnyStateMachine): readonly string[] => initialContextOf(machine).names;
+
+export const initialFieldPathsOf = (machine: AnyStateMachine): string[] => initialFieldNamesOf(machine).map(pathOfName);
 
 /** The key in `initialFields` for the child with the logic `src` of the actor with the key `parent`. */
 export const logicKeyOf = (parent: string, src: string): string => `${parent}/${src}`;

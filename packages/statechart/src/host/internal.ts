@@ -21,7 +21,8 @@ export {
   fieldPathsOf,
   hasFieldAt,
   hasOtherFields,
-  initialFieldNamesOf,
+  initialFieldPathsOf,
+  pathOfName,
 } from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
 export {

@@ -2,7 +2,7 @@ import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
 import { isSame, without } from './context-parts.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { fieldAt, hasFieldAt, initialContextOf } from './initial-fields.ts';
+import { fieldAt, hasFieldAt, initialContextOf, isSpreadName } from './initial-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { withWallClock } from './wall-clock.ts';
 
@@ -67,7 +67,7 @@ export function newFieldsOf(
   const isGiven = (field: string) =>
     (former && !former.includes(field)) || (!isFunction && Object.hasOwn(initial.context as object, field));
   const lacking = initial.names.filter(
-    (field) => hasFieldAt(context, field) === false && isGiven(field) && hasFieldAt(initial.context, field),
+    (field) => !isSpreadName(field) && hasFieldAt(context, field) === false && isGiven(field),
   );
   return isFunction && lacking.length > 0 ? constantsAmong(lacking, machine, context) : lacking;
 }

@@ -1,7 +1,7 @@
 import { unlessThrown } from '../errors.ts';
 import { trackFields } from './field-uses.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { fieldAt, hasFieldAt } from './initial-fields.ts';
+import { fieldAt, hasFieldAt, isSpreadName, pathOfName } from './initial-fields.ts';
 import { type Migration, migratedValue } from './migration.ts';
 
 // Notices that a context field may have been renamed: one has gone, and another has appeared.
@@ -21,13 +21,26 @@ interface FieldChange {
 export const leftFieldsIn = (context: unknown, former: readonly string[], initial: unknown): string[] =>
   former.filter((field) => hasFieldAt(initial, field) === false && fieldAt(context, field) !== undefined);
 
+/**
+ * The paths of the `former` names that may have gone from a machine with these `names`.
+ * A schema need not show all fields of a spread, so such a field counts only if the spread has gained another.
+ */
+export function comparablePaths(former: readonly string[], names: readonly string[]): string[] {
+  const paths = former.map(pathOfName);
+  const hasGained = names.some((name) => isSpreadName(name) && !paths.includes(pathOfName(name)));
+  return hasGained ? paths : former.filter((name) => !isSpreadName(name));
+}
+
 /** The initial fields `names` that are not `former` ones, and for which a migrated context has a place. */
 export function gainedFieldsIn(
   context: unknown,
   former: readonly string[],
   names: readonly string[],
 ): Pick<FieldChange, 'set' | 'unset'> {
-  const gained = names.filter((field) => !former.includes(field) && hasFieldAt(context, field) !== undefined);
+  const known = former.map(pathOfName);
+  const gained = names
+    .map(pathOfName)
+    .filter((field) => !known.includes(field) && hasFieldAt(context, field) !== undefined);
   const isSet = (field: string) => fieldAt(context, field) !== undefined;
   return { set: gained.filter(isSet), unset: gained.filter((field) => !isSet(field)) };
 }
