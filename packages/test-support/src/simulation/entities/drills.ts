@@ -252,7 +252,8 @@ async function emptyDisks({ callers, fleet, random, world }: Stage): Promise<voi
     return start;
   };
   // All nodes must have become voters, and have received all steps.
-  await world.sleep(5_000);
+  // A copy of the table that has met a full disk pauses for a minute.
+  await world.sleep(fleet.instances.get(survivor)?.logged.has('ENTITY_REPLICA_BEHIND') ? 65_000 : 5_000);
   for (const start of lost.map(erase)) await start();
   await world.sleep(8_000);
   if (lost.length === 1) return;
