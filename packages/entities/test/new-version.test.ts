@@ -36,7 +36,13 @@ describe('a version without an entry', () => {
     expect(await read(repaired)).toMatchObject({ status: 'active', context: { amount: 5 } });
   });
 
-  it.each([undefined, { 1: { context: times(1) } }, { 3: {} }])('is harmless in %j', async (migrate) => {
+  it('parks an entity before an empty entry too, until it has one itself', async () => {
+    const { read } = await stored(chart({}));
+    expect((await read({ version: 3, migrate: { 2: {} } }))?.status).toBe('parked');
+    expect((await read({ version: 3, migrate: { 1: {}, 2: {} } }))?.status).toBe('active');
+  });
+
+  it.each([undefined, { 1: { context: times(1) } }])('is harmless in %j', async (migrate) => {
     const { read } = await stored(chart({}));
     expect((await read({ version: 4, migrate }))?.status).toBe('active');
   });
