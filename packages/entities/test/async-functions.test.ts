@@ -1,7 +1,18 @@
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type AnyStateMachine, assign, createActor, createMachine, enqueueActions, not } from 'xstate';
+import {
+  type AnyStateMachine,
+  assign,
+  createActor,
+  createMachine,
+  emit,
+  enqueueActions,
+  fromCallback,
+  not,
+  raise,
+  sendTo,
+} from 'xstate';
 import { entities } from '../src/index.ts';
 
 const never = async () => false;
@@ -22,6 +33,13 @@ const PROMISING: [string, () => object][] = [
   ['an enqueued assign', () => on({ actions: enqueueActions(({ enqueue }) => enqueue.assign(load as never)) })],
   ['enqueueActions', () => on({ actions: enqueueActions(async ({ enqueue }) => enqueue(await (pay as never))) })],
   ['a check', () => on({ actions: enqueueActions(({ check }) => void check(never as never)) })],
+  ['a part of a check', () => on({ actions: enqueueActions(({ check }) => void check(not(never as never))) })],
+  ['a raise', () => on({ actions: raise(load as never) })],
+  ['an emit', () => on({ actions: emit(load as never) })],
+  [
+    'a sendTo',
+    () => ({ invoke: { id: 'c', src: fromCallback(() => {}) }, ...on({ actions: sendTo('c', load as never) }) }),
+  ],
   ['the context', () => ({ context: load })],
 ];
 

@@ -1,6 +1,7 @@
 import type { EventObject } from 'xstate';
 import { assert } from '../assert.ts';
 import { timerEffectOf, toEmitEffect } from '../effects.ts';
+import { unlessPromise } from '../returned-promise.ts';
 import { cancel as xstateCancel, emit as xstateEmit, raise as xstateRaise } from '../xstate.ts';
 import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from './frame.ts';
 import type { ChartFunction } from './nodes.ts';
@@ -33,6 +34,9 @@ export function passToActionExecutor(
 /** Evaluates an action's argument, which is a function or a plain value. */
 const evaluate = (expression: unknown, frame: MacrostepFrame, params: unknown): unknown =>
   typeof expression === 'function' ? expression(actionArgsOf(frame), params) : expression;
+
+const eventOf = (expression: unknown, frame: MacrostepFrame, params: unknown): EventObject =>
+  unlessPromise(evaluate(expression, frame, params) as EventObject, frame.system, 'The function of an event');
 
 /** Implements `assign()`. The assignment is a function, or an object whose fields may be functions. */
 export function runAssign(frame: MacrostepFrame, assignment: unknown, params: unknown, spawn: SpawnFunction): void {
@@ -70,7 +74,7 @@ function hasFunction(fields: object): boolean {
 }
 
 export function runEmit(frame: MacrostepFrame, expression: unknown, params: unknown): void {
-  const event = evaluate(expression, frame, params) as EventObject;
+  const event = eventOf(expression, frame, params);
   if (frame.live) return passToActionExecutor(frame, 'xstate.emit', { event }, EXECUTE.emit, actionArgsOf(frame));
   frame.effects.push(toEmitEffect(event));
 }
@@ -95,7 +99,7 @@ export function runRaise(
   if (typeof expression === 'string') {
     throw new Error(`Only event objects may be used with raise; use raise({ type: "${expression}" }) instead`);
   }
-  const event = evaluate(expression, frame, params) as EventObject;
+  const event = eventOf(expression, frame, params);
   const delay = evaluate(typeof given === 'string' ? delays[given] : given, frame, params);
   if (typeof delay !== 'number') frame.queue.push(event);
   if (frame.live)

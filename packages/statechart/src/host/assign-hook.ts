@@ -1,11 +1,12 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
-import { KEEPER, unlessPromise } from '../returned-promise.ts';
+import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
 import type { Fields } from './storable.ts';
+import { checkGuard } from './synchronous-guards.ts';
 
 // Shows each new context to its keeper before the next action of the step can change it in place.
 
@@ -27,11 +28,13 @@ type Resolution = [AnyMachineSnapshot, unknown, (readonly unknown[])?];
 
 type AppFunction = (...args: unknown[]) => unknown;
 
-/** The private parts of XState's `assign` and `enqueueActions` (5.19 to 5.33). */
+/** The private parts of XState's actions (5.19 to 5.33). */
 interface Assigning {
   readonly assignment?: AppFunction | Fields;
   /** Set for `enqueueActions`, whose `resolve` returns further actions. */
   readonly collect?: AppFunction;
+  /** Set for `raise`, `emit` and `sendTo`. */
+  readonly event?: unknown;
   resolve(
     scope: AnyActorScope,
     snapshot: AnyMachineSnapshot,
@@ -53,13 +56,19 @@ export function hookAssigns(machine: AnyStateMachine): void {
 
 function hookAction(given: unknown): void {
   const action: Assigning = Object(given);
-  const { resolve, assignment, collect } = action;
-  if (!resolve || !(assignment || collect) || hooked.has(action) || Object.isFrozen(action)) return;
+  const { resolve, assignment, collect, event } = action;
+  const makesEvent = typeof event === 'function';
+  if (!resolve || !(assignment || collect || makesEvent) || hooked.has(action) || Object.isFrozen(action)) return;
   hooked.add(action);
   action.resolve = (scope, snapshot, args, params, options, extra) => {
     const keeper = keeperOf(scope);
     const resolveWith = (own: object) => resolve(scope, snapshot, args, params, own, extra);
     if (!keeper) return resolveWith(options);
+    if (makesEvent) {
+      const result = resolveWith(options);
+      synchronous(Object(result[1]).event, 'The function of an event');
+      return result;
+    }
     const actor = actorOf(scope);
     if (collect) {
       const result = resolveEnqueuing(collect, resolveWith, snapshot.machine.id, scope.system);
@@ -99,7 +108,7 @@ function resolveEnqueuing(
   let returned: unknown;
   const result = resolve({
     collect: (args: { check: AppFunction }, params: unknown) => {
-      const check = (guard: unknown) => unlessPromise(args.check(guard), system, 'A guard');
+      const check = (guard: unknown) => checkGuard(args.check, guard);
       returned = unlessPromise(collect({ ...args, check }, params), system, 'The function of enqueueActions');
     },
   });

@@ -45,8 +45,8 @@ function slotsOf(machine: AnyStateMachine): readonly GuardSlot[] {
 }
 
 /** The guards are replaced only during `step`, because tools read their code, and `createActor` runs them too. */
-export function withCheckedGuards<T>(machine: AnyStateMachine, step: () => T): T {
-  const slots = slotsOf(machine).filter(({ holder, key, guard }) => Reflect.get(holder, key) === guard);
+function withChecked<T>(all: readonly GuardSlot[], step: () => T): T {
+  const slots = all.filter(({ holder, key, guard }) => Reflect.get(holder, key) === guard);
   for (const { holder, key, checking } of slots) Reflect.set(holder, key, checking);
   try {
     return step();
@@ -54,6 +54,12 @@ export function withCheckedGuards<T>(machine: AnyStateMachine, step: () => T): T
     for (const { holder, key, guard } of slots) Reflect.set(holder, key, guard);
   }
 }
+
+export const withCheckedGuards = <T>(machine: AnyStateMachine, step: () => T): T => withChecked(slotsOf(machine), step);
+
+/** Evaluates a guard with the `check` of `enqueueActions`. */
+export const checkGuard = (check: Guard, guard: unknown): unknown =>
+  withChecked(slotsIn(Object(guard).guards ?? []), () => synchronous(check(guard), 'A guard'));
 
 const hooked = new WeakSet<AnyStateMachine>();
 
