@@ -127,6 +127,20 @@ describe.each([
       expect(await upgrade(taking({ hidden: flag }), after as never)).toMatchObject({ hidden: true, tags: [] });
     });
 
+    test('goes on if a transform gives a renamed field its old name', async () => {
+      const input = v.pipe(
+        v.object({ owner: v.string(), isPrivate: flag }),
+        v.transform(({ owner, isPrivate }) => ({ owner, hidden: isPrivate })),
+      );
+      const context = ({ input }: Given) => ({ ...input });
+      const after = setup({ schemas: { input } }).createMachine({ context, on: { READ: {} } } as never);
+      expect(await upgrade(taking({ hidden: flag }), after as never)).toEqual({
+        owner: 'ann',
+        hidden: true,
+        tag: 'own',
+      });
+    });
+
     test('goes on after a migration, and with a further or a removed field', async () => {
       const contextIn = (fields: v.ObjectEntries, versions: object = { version: 2 }, defaults = {}) =>
         upgrade(taking({ hidden: flag }), taking(fields, defaults), versions);
@@ -135,6 +149,49 @@ describe.each([
       expect(await contextIn({ hidden: flag, isPinned: flag })).toMatchObject({ hidden: true, isPinned: false });
       expect(await contextIn({ hidden: flag, tip: v.optional(v.number()) }, {}, { tip: 0 })).toMatchObject({ tip: 0 });
       expect(await contextIn({})).toMatchObject({ owner: 'ann', tag: 'own' });
+    });
+  });
+
+  describe('whose input gains a field with a default', () => {
+    const owned = ({ input }: Given) => ({ owner: input.owner });
+    const spread = ({ input }: Given) => ({ ...input });
+    const making = (context: (given: Given) => object, fields?: v.ObjectEntries): AnyStateMachine =>
+      setup({ schemas: { input: fields && v.object({ owner: v.string(), ...fields }) } }).createMachine({
+        context,
+        on: { TAG: {}, READ: {} },
+      } as never) as never;
+    const adding = (more: (input: Given['input']) => object, fields?: v.ObjectEntries) =>
+      upgrade(
+        making(owned),
+        making((given) => ({ ...owned(given), ...more(given.input) }), fields),
+      );
+
+    test('gets the default of the schema', async () => {
+      const tip = v.optional(v.number(), 5);
+      expect(await upgrade(making(spread, {}), making(spread, { tip }))).toEqual({ owner: 'ann', tip: 5 });
+      expect(await adding((input) => ({ tip: input.tip }), { tip })).toEqual({ owner: 'ann', tip: 5 });
+    });
+
+    test('gets the default of the function', async () => {
+      expect(await adding(({ tip = 5 }) => ({ tip }))).toEqual({ owner: 'ann', tip: 5 });
+      const billing = (bill: (input: Given['input']) => object) => making(({ input }) => ({ bill: bill(input) }));
+      const after = billing((input) => ({ tags: input.tags ?? [] }));
+      expect(
+        await upgrade(
+          billing(() => ({})),
+          after,
+        ),
+      ).toMatchObject({ bill: { tags: [] } });
+    });
+
+    test.each<[string, (input: Given['input']) => object, v.ObjectEntries?]>([
+      ['is required', ({ coupon }) => ({ coupon: `${coupon}` })],
+      ['has none', ({ coupon }) => ({ coupon })],
+      ['comes from another field', (input) => ({ coupon: input.coupon ?? Number(input.amount) * 2 })],
+      ['is the time', (input) => ({ coupon: input.coupon ?? Date.now() })],
+      ['is random', ({ coupon }) => ({ coupon }), { coupon: v.optional(v.string(), () => crypto.randomUUID()) }],
+    ])('gets none that %s', async (_, more, fields) => {
+      expect(await adding(more, fields)).toStrictEqual({ owner: 'ann' });
     });
   });
 
@@ -171,7 +228,7 @@ describe.each([
 
   test('goes on without a new field that depends on the input, the time or chance', async () => {
     const after = gaining((input) => ({
-      coupon: input.coupon ?? 'none',
+      coupon: input.code ?? 'none',
       isPublic: input.hidden !== true,
       isOpen: input.owner !== 'ann',
       tags: [...(input.tags ?? [])],

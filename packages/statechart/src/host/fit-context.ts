@@ -1,16 +1,17 @@
 import type { AnyMachineSnapshot } from 'xstate';
-import { unlessThrown } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
 import { initialContextOf } from './initial-fields.ts';
+import { isMadeBySchema } from './input-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
 import { comparablePaths, describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
+import { resultOf, type SchemaResult } from './schema-result.ts';
 import { ERASED } from './storable.ts';
 
 /**
@@ -29,13 +30,17 @@ export function fitContext(
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
   const initial = initialContextOf(machine);
-  const left = leftFieldsIn(snapshot.context, comparablePaths(formerFields ?? [], initial.names), initial.whole);
+  const former = comparablePaths(formerFields ?? [], initial.names);
+  const left = leftFieldsIn(snapshot.context, former, initial.whole).filter(
+    (field) => !isMadeBySchema(machine, field, snapshot.context),
+  );
   // A migration may change the context in place.
   const original = left.length > 0 ? copyOfInitial(snapshot.context) : undefined;
   const context = convert(snapshot.context);
   if (before && (typeof context !== 'object' || context === null))
     throw new Error('"context" of a migration must return the new context');
-  const added = newFieldsOf(machine, context, formerFields);
+  const values = newFieldsOf(machine, context, formerFields);
+  const added = [...values.keys()];
   // JSON omits a field that is undefined, and plain XState leaves it so.
   if (isPlain && !isMigrated) {
     const omitted = added.filter((field) => Object.hasOwn(Object(initial.context), field));
@@ -54,13 +59,8 @@ export function fitContext(
       left,
       ...gainedFieldsIn(context, formerFields ?? [], initial.names),
     });
-  snapshot.context = withInitialValues(machine, context, added) as SnapshotRecord['context'];
+  snapshot.context = withInitialValues(machine, context, values) as SnapshotRecord['context'];
   return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
-}
-
-interface SchemaResult {
-  readonly value?: unknown;
-  readonly issues?: readonly { readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] }[];
 }
 
 type Path = readonly PropertyKey[];
@@ -136,12 +136,6 @@ function hasStrayField(context: unknown, path: Path, validate: () => SchemaResul
     owner[key] = value;
     return !refused.some((each) => isSame(each, [...path, key]));
   });
-}
-
-/** Undefined if the schema throws or is asynchronous. */
-function resultOf(validate: () => SchemaResult | Promise<unknown>): SchemaResult | undefined {
-  const result = unlessThrown(validate);
-  return result && 'then' in result ? void result.then(undefined, () => {}) : result;
 }
 
 const MISSING = Symbol('missing');

@@ -42,11 +42,13 @@ interface InitialContext {
   readonly whole: unknown;
   readonly names: readonly string[];
   readonly inputSchema?: unknown;
+  /** The fields that `inputSchema` looks for, if the context is a function. */
+  readonly inputKeys: readonly string[];
 }
 
 const known = new WeakMap<object, InitialContext>();
 const NONE: readonly string[] = [];
-const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE };
+const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE, inputKeys: NONE };
 
 /**
  * A function gets a placeholder as its input, and has no fields if it throws on that. A real creation would not do,
@@ -63,7 +65,7 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
     const whole = (isFunction && input && contextFor(given, input)) || context;
     const own = fieldPathsOf(context);
     const spread = fieldPathsOf(whole).flatMap((path) => (own.includes(path) ? [] : SPREAD + path));
-    initial = { context, whole, names: [...own, ...spread], inputSchema };
+    initial = { context, whole, names: [...own, ...spread], inputSchema, inputKeys: Object.keys(input || {}) };
     known.set(given, initial);
   }
   return initial;

@@ -1,5 +1,7 @@
 import { unlessThrown } from '../errors.ts';
 import { isPromise } from '../realms.ts';
+import { resultOf } from './schema-result.ts';
+import { withWallClock } from './wall-clock.ts';
 
 // Calls a function as `context` without a real input.
 
@@ -45,7 +47,32 @@ export function placeholderOfSchema(schema: unknown): object | undefined {
     if (typeof key === 'string' && !(key in fields)) fields[key] = any;
   };
   const empty = new Proxy({}, { get: note, has: (_, key) => !!note(_, key) });
-  const result = unlessThrown(() => Object(schema)['~standard']?.validate(empty));
-  if (isPromise(result)) result.catch(() => {});
+  resultOf(() => Object(schema)['~standard']?.validate(empty));
   return Object.keys(fields).length > 0 ? new Proxy({ ...fields }, { get: (_, key) => any[key] }) : undefined;
+}
+
+/** So many calls at different times tell a constant from a time, or from the toss of a coin. */
+const REPEATS = 32;
+/** Over a year, and no whole number of days, hours, minutes or seconds. */
+const TIME_STEP_MS = 34_567_890_123;
+const MAX_VARIED_READS = 200;
+
+export const atOtherTimes = (call: () => unknown): unknown[] =>
+  Array.from({ length: REPEATS }, (_, at) => withWallClock(() => at * TIME_STEP_MS, call));
+
+/** The results of a function at different times, and with other values for each part of the input that it reads. */
+export function variantsOf(factory: ContextFactory): unknown[] {
+  let reads = 0;
+  const counting = createPlaceholder((value, read) => {
+    reads = Math.min(read, MAX_VARIED_READS);
+    return value;
+  });
+  const variants = [contextFor(factory, counting), contextFor(factory, {})];
+  variants.push(...atOtherTimes(() => contextFor(factory, createPlaceholder())));
+  for (let varied = 1; varied <= reads; varied++)
+    for (const other of [undefined, true, false, 1_000, 'text', [createPlaceholder()]]) {
+      const input = createPlaceholder((value, read) => (read === varied ? other : value));
+      variants.push(contextFor(factory, input));
+    }
+  return variants.filter(Boolean);
 }

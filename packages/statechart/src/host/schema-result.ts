@@ -1,0 +1,12 @@
+import { unlessThrown } from '../errors.ts';
+
+export interface SchemaResult {
+  readonly value?: unknown;
+  readonly issues?: readonly { readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] }[];
+}
+
+/** Runs a Standard Schema. Undefined if it throws or is asynchronous. */
+export function resultOf(validate: () => SchemaResult | Promise<unknown>): SchemaResult | undefined {
+  const result = unlessThrown(validate);
+  return result && 'then' in result ? void result.then(undefined, () => {}) : result;
+}
