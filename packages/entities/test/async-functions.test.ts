@@ -8,7 +8,7 @@ import {
   createMachine,
   emit,
   enqueueActions,
-  fromCallback,
+  fromTransition,
   not,
   raise,
   sendTo,
@@ -38,7 +38,7 @@ const PROMISING: [string, () => object][] = [
   ['an emit', () => on({ actions: emit(load as never) })],
   [
     'a sendTo',
-    () => ({ invoke: { id: 'c', src: fromCallback(() => {}) }, ...on({ actions: sendTo('c', load as never) }) }),
+    () => ({ invoke: { id: 'c', src: fromTransition(() => 0, 0) }, ...on({ actions: sendTo('c', load as never) }) }),
   ],
   ['the context', () => ({ context: load })],
 ];
