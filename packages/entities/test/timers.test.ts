@@ -223,7 +223,6 @@ describe('a deadline', () => {
   });
 
   it.each([
-    [{}, 1, ['MACHINE_CHANGED']],
     [{ 1000: 2000 }, 1, []],
     [{ 1000: null }, 2, []],
   ])(
@@ -241,6 +240,19 @@ describe('a deadline', () => {
       expect([(await host.runs()).length, host.codes()]).toEqual([count, codes]);
     },
   );
+
+  it('or a delay that has fired parks its entity under a new key, until a migration maps it', async () => {
+    const host = await startHost();
+    await (await host.deploy(whole('1000'))).create();
+    await host.advance(DAY);
+    const plan = await host.deploy(whole('2000'), { version: 2 });
+    await expect(plan.send({ type: 'PING' })).rejects.toThrow('has lost a timer that has fired');
+    await (await host.deploy(whole('2000'), { version: 2, migrate: { 1: { delays: { 1000: null } } } })).send({
+      type: 'PING',
+    });
+    await host.advance(DAY);
+    expect(await host.runs()).toHaveLength(2);
+  });
 
   const later = (old: Args['context']) => ({ ...old, periodEnd: END + 9 * DAY });
 

@@ -6,6 +6,7 @@ import {
   isSelfOrSubstateOf,
   migratedStateOf,
   type SnapshotToRestore,
+  stateLabelOf,
   unmigratedMachineHasState,
 } from './fit-states.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
@@ -29,7 +30,7 @@ export interface MigratedTimer {
 }
 
 /**
- * Returns the stored timers to keep, and the delays that have no timer yet. A delay is `doubtful` instead if its state
+ * Returns the stored timers to keep, and the delays that have no timer yet. One of these is `doubtful` if its state
  * has lost a timer that has fired, because it may be that timer under a new key.
  * Throws if an `after` timer belongs to no active state.
  */
@@ -37,7 +38,7 @@ export function migrateTimers(
   fitting: SnapshotToRestore,
   active: readonly MachineStateNode[],
   stored: readonly TimerRecord[],
-): { kept: MigratedTimer[]; missing: DelayedTransition[]; doubtful: DelayedTransition[] } {
+): { kept: MigratedTimer[]; missing: DelayedTransition[]; doubtful: DelayedTransition | undefined } {
   const delays: DelayedTransition[] = [];
   for (const { after } of active)
     for (const delay of after) if (delays.at(-1)?.eventType !== delay.eventType) delays.push(delay);
@@ -85,8 +86,8 @@ export function migrateTimers(
   const lost = (fitting.snapshot.ended ?? [])
     .filter((id) => id.startsWith(AFTER_TIMER_PREFIX) && matchOf(id) === undefined)
     .flatMap((id) => readingsOf(fitting, id));
-  const doubtful = gained.filter(({ source }) => lost.some(({ state }) => state === source));
-  return { kept, missing: gained.filter((delay) => !doubtful.includes(delay)), doubtful };
+  const doubtful = gained.find(({ source }) => lost.some(({ state }) => state === source));
+  return { kept, missing: gained, doubtful };
 }
 
 /** The ways to split the id of an `after` timer. Both the key of the delay and the id of the state may contain dots. */
@@ -163,3 +164,6 @@ export const ignoresDelayedEvent = ({ _snapshot: snapshot }: InternalActor, { ty
 
 export const describeUnhandled = (type: string): string =>
   `no transition takes its delayed event ${type}; convert it in "events" of a migration, or return it unchanged there to drop it`;
+
+export const describeDoubtful = ({ delay, source }: DelayedTransition): string =>
+  `${stateLabelOf(source)} has lost a timer that has fired, and gained the timer "${delay}"; in "delays", map the old key to the new one, or to null if they are two timers`;

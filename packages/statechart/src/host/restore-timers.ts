@@ -167,13 +167,6 @@ export class RestoredTimers {
     return undefined;
   }
 
-  /** Reports a gained delay that may have fired under another key. */
-  skip({ delay, source }: DelayedTransition): void {
-    this.doubts.push(
-      `its new timer "${delay}" is not started, because ${stateLabelOf(source)} has lost a timer that has fired; in "delays", map the old key to the new one, or to null if they are two timers`,
-    );
-  }
-
   /** The schedules of an actor that skip a time, because a migration maps them to null. */
   skippedOf(source: InternalActor, path: ActorIdPath, migrations: readonly Migration[]): string[] {
     return [...new Set(migrations.flatMap(({ delays }) => Object.keys(delays ?? {})))].filter((name) => {

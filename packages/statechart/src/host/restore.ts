@@ -9,6 +9,7 @@ import { fitContext, fitSchema } from './fit-context.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import {
   type DelayedTransition,
+  describeDoubtful,
   describeUnhandled,
   ignoresDelayedEvent,
   type MigratedTimer,
@@ -275,7 +276,7 @@ class Restoration implements RestoreResult {
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));
-    for (const delay of doubtful) this.#timers.skip(delay);
+    if (doubtful && snapshot.status === 'active') this.#unconverted ??= describeDoubtful(doubtful);
     const children: RestorePlan['children'] = [];
     snapshot.children = {};
     if (snapshot.ended) delete snapshot.ended;
