@@ -172,6 +172,16 @@ describe.each([
       expect(await adding((input) => ({ tip: input.tip }), { tip })).toEqual({ owner: 'ann', tip: 5 });
     });
 
+    test('gets a nested default of the schema, and waits if a nested field is renamed', async () => {
+      const withAuthor = (fields: v.ObjectEntries) => making(spread, { author: v.object(fields) });
+      const name = v.optional(v.pipe(v.string(), v.minLength(1)));
+      const rank = v.optional(v.number(), 3);
+      const context = await upgrade(withAuthor({ name }), withAuthor({ name, rank }));
+      expect(context).toEqual({ owner: 'ann', author: { name: 'Ann', rank: 3 } });
+      const renaming = upgrade(withAuthor({ name }), withAuthor({ alias: name }));
+      await expect(renaming).rejects.toThrow('"author.name" has gone, and "author.alias" has appeared');
+    });
+
     test('gets the default of the function', async () => {
       expect(await adding(({ tip = 5 }) => ({ tip }))).toEqual({ owner: 'ann', tip: 5 });
       const billing = (bill: (input: Given['input']) => object) => making(({ input }) => ({ bill: bill(input) }));
@@ -224,6 +234,26 @@ describe.each([
     expect(await upgrade(before, after)).toEqual({ owner: 'ann', name: 'Ann', ...constants });
     const spread = (more: object) => note(({ input }: Given) => ({ ...input, ...more }));
     expect(await upgrade(spread({}), spread({ fee: 0 }))).toEqual({ ...NOTE, fee: 0 });
+  });
+
+  test.each<[string, (input: Given['input']) => object]>([
+    ['a text', (input) => ({ isPublic: input.visibility !== 'private' })],
+    ['a large number', (input) => ({ needsApproval: Number(input.amount) > 1_000 })],
+    ['a nested text', (input) => ({ limit: Object(input.author).name === 'Ann' ? 100 : 1 })],
+    ['a text for a default', (input) => ({ tip: input.tip ?? (input.visibility === 'private' ? 0 : 5) })],
+  ])('makes up no value for a new field that compares %s of the input', async (_, more) => {
+    const input = { ...NOTE, visibility: 'private', amount: 5_000 };
+    const before = gaining(() => ({}));
+    expect(await upgrade(before, gaining(more), {}, input)).toStrictEqual({ owner: 'ann' });
+  });
+
+  test('gets a new constant beside fields that use the time, chance, and a comparison that it can repeat', async () => {
+    const timed = (input: Given['input']) => ({ id: Math.random(), until: Date.now() + Number(input.days) });
+    const compared = (input: Given['input']) => ({ isAnn: input.owner === 'ann' });
+    for (const old of [timed, compared]) {
+      const after = gaining((input) => ({ ...old(input), tip: 5 }));
+      expect(await upgrade(gaining(old), after, {}, { ...NOTE, days: 1 })).toMatchObject({ tip: 5 });
+    }
   });
 
   test('goes on without a new field that depends on the input, the time or chance', async () => {

@@ -5,6 +5,7 @@ import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
+import { checkComputed } from './missing-fields.ts';
 import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
 
@@ -20,6 +21,7 @@ export function mergeContext(before: object, change: object | null | undefined, 
   const keeper = keeperOf(scope);
   keeper?.stopTracking(actorOf(scope));
   const context = Object.assign({}, before, unlessPromise(change, scope?.system, 'An assign'));
+  if (keeper) checkComputed(actorOf(scope).logic as AnyStateMachine, before, change);
   keeper?.assigned(actorOf(scope), before, context, change);
   return context;
 }
@@ -80,6 +82,7 @@ function hookAction(given: unknown): void {
       change = unlessPromise(changeOf(assignment as AppFunction | Fields, given), scope.system, 'An assign');
       // XState's own copy of the context is no use of its fields.
       keeper.stopTracking(actor);
+      checkComputed(snapshot.machine, snapshot.context, change);
       return change;
     };
     const result = resolveWith({ assignment: compute });

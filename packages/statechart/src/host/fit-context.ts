@@ -11,7 +11,7 @@ import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
 import { comparablePaths, describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
-import { resultOf, type SchemaResult } from './schema-result.ts';
+import { type Path, pathsOf, resultOf, type SchemaResult } from './schema-result.ts';
 import { ERASED } from './storable.ts';
 
 /**
@@ -63,7 +63,6 @@ export function fitContext(
   return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
-type Path = readonly PropertyKey[];
 type SchemaFit = { readonly added?: readonly string[]; readonly doubt?: string };
 
 /**
@@ -114,9 +113,6 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
   snapshot.context = filled;
   return { added };
 }
-
-const pathsOf = ({ issues = [] }: SchemaResult = {}): Path[] =>
-  issues.map(({ path = [] }) => Array.from(path, (part) => (typeof part === 'object' ? part.key : part)));
 
 /** Whether each new context has a missing field: the schema of the input requires it, and the context takes it over. */
 function comesFromInput({ machine: { schemas, config }, context }: AnyMachineSnapshot, path: Path): boolean {

@@ -41,6 +41,8 @@ interface InitialContext {
   /** It also has the fields that come from the input with a spread, as far as `inputSchema` shows them. */
   readonly whole: unknown;
   readonly names: readonly string[];
+  /** The top-level fields of `context`. */
+  readonly keys: readonly string[];
   readonly inputSchema?: unknown;
   /** The fields that `inputSchema` looks for, if the context is a function. */
   readonly inputKeys: readonly string[];
@@ -48,7 +50,7 @@ interface InitialContext {
 
 const known = new WeakMap<object, InitialContext>();
 const NONE: readonly string[] = [];
-const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE, inputKeys: NONE };
+const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE, keys: NONE, inputKeys: NONE };
 
 /**
  * A function gets a placeholder as its input, and has no fields if it throws on that. A real creation would not do,
@@ -65,7 +67,8 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
     const whole = (isFunction && input && contextFor(given, input)) || context;
     const own = fieldPathsOf(context);
     const spread = fieldPathsOf(whole).flatMap((path) => (own.includes(path) ? [] : SPREAD + path));
-    initial = { context, whole, names: [...own, ...spread], inputSchema, inputKeys: Object.keys(input || {}) };
+    const keys = Object.keys(context ?? {});
+    initial = { context, whole, names: [...own, ...spread], keys, inputSchema, inputKeys: Object.keys(input || {}) };
     known.set(given, initial);
   }
   return initial;

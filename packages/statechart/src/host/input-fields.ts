@@ -1,7 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
+import { constantsAmong, repeated } from './constant-fields.ts';
 import { isSame, without } from './context-parts.ts';
 import { fieldAt, initialContextOf } from './initial-fields.ts';
-import { atOtherTimes, type ContextFactory, contextFor, createPlaceholder, variantsOf } from './placeholder.ts';
+import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { resultOf } from './schema-result.ts';
 import type { Fields } from './storable.ts';
 
@@ -11,7 +12,7 @@ import type { Fields } from './storable.ts';
 function parsedAsInput(machine: AnyStateMachine, context: unknown): Fields | undefined {
   const { inputKeys, inputSchema } = initialContextOf(machine);
   const input = Object.fromEntries(Object.entries(Object(context)).filter(([key]) => inputKeys.includes(key)));
-  const result = resultOf(() => Object(inputSchema)['~standard'].validate(without(input, [])));
+  const result = resultOf(() => Object(inputSchema)['~standard']?.validate(without(input, [])));
   return result?.issues ? undefined : (result?.value as Fields | undefined);
 }
 
@@ -22,31 +23,33 @@ const withInputField =
     return factory({ ...args, input: new Proxy({ [key]: value }, { get }) });
   };
 
-const onlyValueOf = ([first, ...others]: readonly unknown[]): unknown =>
-  others.every((other) => isSame(first, other)) ? first : undefined;
+/** Whether a field of the context is the input's field `key`, unchanged. */
+function isCopy(factory: ContextFactory, field: string, key: string): boolean {
+  const marker = createPlaceholder();
+  return fieldAt(contextFor(withInputField(factory, key, marker), createPlaceholder()), field) === marker;
+}
 
-const fallbacks = new WeakMap<ContextFactory, Map<string, unknown>>();
+const known = new WeakMap<ContextFactory, Map<string, ContextFactory>>();
 
-/** The value of a field if the input lacks `key`, as in `input.tip ?? 0`. */
-function fallbackOf(factory: ContextFactory, field: string, key: string): unknown {
-  const compute = () =>
-    onlyValueOf(variantsOf(withInputField(factory, key, undefined)).map((each) => fieldAt(each, field)));
-  const known = fallbacks.get(factory) ?? new Map<string, unknown>();
-  fallbacks.set(factory, known);
-  if (!known.has(field)) known.set(field, compute());
-  return known.get(field);
+/** The same function for each call, so that its trials are made once. */
+function withoutInputField(factory: ContextFactory, key: string): ContextFactory {
+  const byKey = known.get(factory) ?? new Map<string, ContextFactory>();
+  const lacking = byKey.get(key) ?? withInputField(factory, key, undefined);
+  known.set(factory, byKey.set(key, lacking));
+  return lacking;
 }
 
 /** The constant default of a field that only copies the input's field of its name, which the `stored` context lacks. */
 export function inputDefaultOf(machine: AnyStateMachine, field: string, stored: unknown): unknown {
   const factory = machine.config.context as ContextFactory;
-  const key = field.slice(field.lastIndexOf('.') + 1);
-  const marker = createPlaceholder();
-  const copy = fieldAt(contextFor(withInputField(factory, key, marker), createPlaceholder()), field);
-  if (copy !== marker || key in Object(stored)) return undefined;
-  const ofSchema = () => parsedAsInput(machine, stored)?.[key];
-  const hasDefault = initialContextOf(machine).inputKeys.includes(key) && ofSchema() !== undefined;
-  return hasDefault ? onlyValueOf(atOtherTimes(ofSchema)) : fallbackOf(factory, field, key);
+  const [outer = '', ...inner] = field.split('.');
+  const key = inner.at(-1) ?? outer;
+  const isOwnCopy = !(key in Object(stored)) && isCopy(factory, field, key);
+  if (!isOwnCopy && !(inner.length > 0 && isCopy(factory, outer, outer))) return undefined;
+  const ofSchema = () => fieldAt(parsedAsInput(machine, stored), isOwnCopy ? key : field);
+  const value = ofSchema();
+  if (value !== undefined) return repeated(ofSchema).every((other) => isSame(value, other)) ? value : undefined;
+  return isOwnCopy ? constantsAmong([field], withoutInputField(factory, key), stored).get(field) : undefined;
 }
 
 /** Whether new contexts still have a field that the input has lost, because its schema makes it from another. */

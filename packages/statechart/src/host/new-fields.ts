@@ -1,31 +1,12 @@
 import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
-import { isSame, without } from './context-parts.ts';
+import { constantsAmong } from './constant-fields.ts';
 import { copyOfInitial } from './initial-context.ts';
 import { fieldAt, hasFieldAt, initialContextOf, isSpreadName, pathOfName } from './initial-fields.ts';
 import { inputDefaultOf } from './input-fields.ts';
-import { type ContextFactory, contextFor, variantsOf } from './placeholder.ts';
+import type { ContextFactory } from './placeholder.ts';
 
 // Gives a stored context the initial values of the fields that its machine has gained.
-
-const constantsByFactory = new WeakMap<ContextFactory, readonly string[]>();
-
-/** The `fields` to which a context function gives one value, in all trial calls and with `stored` as input. */
-function constantsAmong(fields: readonly string[], machine: AnyStateMachine, stored: unknown): string[] {
-  const factory = machine.config.context as ContextFactory;
-  const { context, names } = initialContextOf(machine);
-  const isSameIn = (field: string, other: unknown) => isSame(fieldAt(context, field), fieldAt(other, field));
-  let constants = constantsByFactory.get(factory);
-  if (!constants) {
-    const variants = variantsOf(factory);
-    constants = names.filter((field) => variants.every((each) => isSameIn(field, each)));
-    constantsByFactory.set(factory, constants);
-  }
-  const candidates = fields.filter((field) => constants.includes(field));
-  // A context often has parts of its input, such as the text that `input.plan === 'pro'` looks for.
-  const own = candidates.length > 0 && contextFor(factory, without(stored, []));
-  return own ? candidates.filter((field) => isSameIn(field, own)) : candidates;
-}
 
 /**
  * The values of the initial fields that a context lacks, and that are not among the `former` ones of the machine that
@@ -42,12 +23,12 @@ export function newFieldsOf(
     (former && !former.includes(name) && !(isSpreadName(name) && former.includes(pathOfName(name)))) ||
     (!isFunction && Object.hasOwn(initial.context as object, name));
   const lacking = initial.names.filter((name) => isGiven(name) && hasFieldAt(context, pathOfName(name)) === false);
-  const constants = isFunction && lacking.length > 0 ? constantsAmong(lacking, machine, context) : lacking;
-  const values = new Map<string, unknown>();
+  if (!isFunction || lacking.length === 0)
+    return new Map(lacking.map((name) => [name, fieldAt(initial.context, name)]));
+  const values = constantsAmong(lacking, machine.config.context as ContextFactory, context);
   for (const field of lacking.map(pathOfName)) {
-    const isConstant = constants.includes(field);
-    const value = isConstant ? fieldAt(initial.context, field) : inputDefaultOf(machine, field, context);
-    if (isConstant || value !== undefined) values.set(field, value);
+    const value = values.has(field) ? undefined : inputDefaultOf(machine, field, context);
+    if (value !== undefined) values.set(field, value);
   }
   return values;
 }

@@ -1,7 +1,6 @@
 import { unlessThrown } from '../errors.ts';
 import { isPromise } from '../realms.ts';
-import { resultOf } from './schema-result.ts';
-import { withWallClock } from './wall-clock.ts';
+import { pathsOf, resultOf } from './schema-result.ts';
 
 // Calls a function as `context` without a real input.
 
@@ -39,40 +38,28 @@ export function contextFor(factory: ContextFactory, input: unknown): unknown {
   return isPromise(context) ? void context.catch(() => {}) : context;
 }
 
-/** A placeholder whose own fields are those that a Standard Schema looks for, so that a spread copies them. */
-export function placeholderOfSchema(schema: unknown): object | undefined {
-  const any = Object(createPlaceholder());
-  const fields: Record<string, unknown> = {};
+/** A schema may contain itself. */
+const MAX_SCHEMA_DEPTH = 4;
+
+/** The fields that a Standard Schema looks for in the object at `path` of its input. */
+function keysOfSchema(schema: unknown, path: readonly string[]): string[] {
+  const keys = new Set<string>();
   const note = (_: object, key: string | symbol): undefined => {
-    if (typeof key === 'string' && !(key in fields)) fields[key] = any;
+    if (typeof key === 'string' && !(key in {})) keys.add(key);
   };
   const empty = new Proxy({}, { get: note, has: (_, key) => !!note(_, key) });
-  resultOf(() => Object(schema)['~standard']?.validate(empty));
-  return Object.keys(fields).length > 0 ? new Proxy({ ...fields }, { get: (_, key) => any[key] }) : undefined;
+  const input = path.reduceRight((inner: object, key) => ({ [key]: inner }), empty);
+  const result = resultOf(() => Object(schema)['~standard']?.validate(input));
+  // A schema for a text or a list may read the `length` of what it refuses.
+  const isObject = path.length === 0 || (result && !pathsOf(result).some((each) => `${each}` === `${path}`));
+  return isObject ? [...keys] : [];
 }
 
-/** So many calls at different times tell a constant from a time, or from the toss of a coin. */
-const REPEATS = 32;
-/** Over a year, and no whole number of days, hours, minutes or seconds. */
-const TIME_STEP_MS = 34_567_890_123;
-const MAX_VARIED_READS = 200;
-
-export const atOtherTimes = (call: () => unknown): unknown[] =>
-  Array.from({ length: REPEATS }, (_, at) => withWallClock(() => at * TIME_STEP_MS, call));
-
-/** The results of a function at different times, and with other values for each part of the input that it reads. */
-export function variantsOf(factory: ContextFactory): unknown[] {
-  let reads = 0;
-  const counting = createPlaceholder((value, read) => {
-    reads = Math.min(read, MAX_VARIED_READS);
-    return value;
-  });
-  const variants = [contextFor(factory, counting), contextFor(factory, {})];
-  variants.push(...atOtherTimes(() => contextFor(factory, createPlaceholder())));
-  for (let varied = 1; varied <= reads; varied++)
-    for (const other of [undefined, true, false, 1_000, 'text', [createPlaceholder()]]) {
-      const input = createPlaceholder((value, read) => (read === varied ? other : value));
-      variants.push(contextFor(factory, input));
-    }
-  return variants.filter(Boolean);
+/** A placeholder whose own fields are those that a Standard Schema looks for, so that a spread copies them. */
+export function placeholderOfSchema(schema: unknown, path: readonly string[] = []): object | undefined {
+  const keys = path.length < MAX_SCHEMA_DEPTH ? keysOfSchema(schema, path) : [];
+  if (keys.length === 0) return undefined;
+  const any = Object(createPlaceholder());
+  const fields = Object.fromEntries(keys.map((key) => [key, placeholderOfSchema(schema, [...path, key]) ?? any]));
+  return new Proxy(fields, { get: (_, key) => (Object.hasOwn(fields, key) ? fields[key as string] : any[key]) });
 }

@@ -10,3 +10,8 @@ export function resultOf(validate: () => SchemaResult | Promise<unknown>): Schem
   const result = unlessThrown(validate);
   return result && 'then' in result ? void result.then(undefined, () => {}) : result;
 }
+
+export type Path = readonly PropertyKey[];
+
+export const pathsOf = ({ issues = [] }: SchemaResult = {}): Path[] =>
+  issues.map(({ path = [] }) => Array.from(path, (part) => (typeof part === 'object' ? part.key : part)));

@@ -1,0 +1,95 @@
+/** @module-tag slow */
+
+import { createMemoryStorage, createSystem } from '@synod/runtime';
+import { storedMachine } from '@synod/stored';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { type AnyEventObject, type AnyStateMachine, assign, createMachine } from 'xstate';
+import { entities } from '../src/index.ts';
+
+type Account = Record<string, number>;
+type Send = (event: AnyEventObject) => Promise<unknown>;
+
+const account = (more: (input: Account) => object): AnyStateMachine =>
+  createMachine({
+    context: ({ input }: { input: Account }) => ({ cents: input.cents, ...more(input) }),
+    on: {
+      CHARGE: { actions: assign({ cents: ({ context }) => context.cents - context.fee }) },
+      BILL: { actions: assign({ bills: ({ context }) => [{ cents: context.fee * 2 }] }) },
+      WAIVE: { actions: assign({ cents: ({ context }) => context.cents - (context.fee ?? 1) }) },
+      DRAFT: { actions: assign({ draft: Number.NaN }) },
+      TOUCH: { actions: assign(({ context }) => ({ ...context })) },
+    },
+  } as never) as never;
+
+const before = account(() => ({}));
+const after = account((input) => ({ fee: Number(input.cents) / 10 }));
+const INPUT = { cents: 100 };
+
+/** Each opens its one account with a machine. The result sends an event, and gives the context. */
+const HOSTS: Record<string, () => (machine: AnyStateMachine, versions?: object) => Promise<Send>> = {
+  stored() {
+    let row: never | undefined;
+    const rows = {
+      load: () => row,
+      onError() {},
+      save(_: unknown, { snapshot }: { snapshot: object }) {
+        row = { snapshot, revision: 1 } as never;
+        return true;
+      },
+    };
+    return async (machine, versions) => {
+      const accounts = storedMachine({ machine, ...rows, ...versions });
+      await accounts.create('1', INPUT);
+      return async (event) => (await accounts.send('1', event)).snapshot.context;
+    };
+  },
+  entities: () =>
+    restarting(async (system, machine, versions) => {
+      const entity = (await entities({ system, name: 'account', machine, shards: 1, ...versions })).get('1');
+      await entity.getOrCreate(INPUT);
+      return async (event) => (await entity.send(event)).context;
+    }),
+  persist: () =>
+    restarting(async (system, machine, versions) => {
+      const actor = await system.spawn('account', machine, { persist: true, input: INPUT, ...versions });
+      return async (event) => Object(await actor.dispatch(event)).context;
+    }),
+};
+
+type System = Awaited<ReturnType<typeof createSystem>>;
+
+function restarting(open: (system: System, machine: AnyStateMachine, versions?: object) => Promise<Send>) {
+  const storage = createMemoryStorage();
+  let system: System | undefined;
+  onTestFinished(() => system?.shutdown());
+  return async (machine: AnyStateMachine, versions?: object) => {
+    await system?.shutdown();
+    system = await createSystem({ node: 'a', storage, log() {} });
+    return open(system, machine, versions);
+  };
+}
+
+describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field', (_, host) => {
+  test.each(['CHARGE', 'BILL'])('stores no NaN for %s, and goes on after a migration', async (type) => {
+    const open = host();
+    await open(before);
+    await expect((await open(after))({ type })).rejects.toThrow('lacks the field "fee"');
+    const migrate = { 1: { context: (old: Account) => ({ ...old, fee: 5 }) } };
+    expect(await (await open(after, { version: 2, migrate }))({ type: 'CHARGE' })).toEqual({ cents: 95, fee: 5 });
+  });
+
+  test.each<[string, (input: Account) => object]>([
+    ['a flag', (input) => (input.isGift ? { wrap: 1 } : {})],
+    ['a comparison', (input) => (input.cents === 100 ? {} : { wrap: 1 })],
+  ])('stores the NaN of a machine whose fields depend on %s', async (_, more) => {
+    expect(await (await host()(account(more)))({ type: 'DRAFT' })).toEqual({ cents: 100, draft: Number.NaN });
+  });
+
+  test('runs a machine that expects that, also with a NaN of its own', async () => {
+    const open = host();
+    await (await open(before))({ type: 'DRAFT' });
+    const send = await open(after);
+    await send({ type: 'TOUCH' });
+    expect(await send({ type: 'WAIVE' })).toEqual({ cents: 99, draft: Number.NaN });
+  });
+});
