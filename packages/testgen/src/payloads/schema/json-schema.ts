@@ -19,8 +19,10 @@ type Keywords = Readonly<Record<string, unknown>>;
 /**
  * Converts a JSON Schema to an arbitrary.
  * Keywords that it cannot satisfy by construction, such as `not`, are enforced by later validation.
+ * With `onlyKey`, the values have no made-up keys: a record has at most that one.
  */
-export const jsonSchemaArbitrary = (schema: JsonSchema): Arbitrary => new Generator(schema).of(schema, 0);
+export const jsonSchemaArbitrary = (schema: JsonSchema, onlyKey?: string): Arbitrary =>
+  new Generator(schema, onlyKey).of(schema, 0);
 
 /** A custom keyword for types that JSON lacks: `date`, `bigint`, `map`, `set` and `undefined`. */
 export const CUSTOM_TYPE_KEYWORD = 'x-synod-type';
@@ -45,13 +47,17 @@ const list = (value: unknown): readonly JsonSchema[] | undefined => (Array.isArr
 
 class Generator {
   readonly #root: JsonSchema;
+  readonly #onlyKey: string | undefined;
+  readonly #anything: Arbitrary;
 
-  constructor(root: JsonSchema) {
+  constructor(root: JsonSchema, onlyKey: string | undefined) {
     this.#root = root;
+    this.#onlyKey = onlyKey;
+    this.#anything = onlyKey ? fc.constantFrom<unknown>('a', 1, true, null) : anything();
   }
 
   of(schema: JsonSchema | undefined, depth: number): Arbitrary {
-    if (!isObject(schema)) return anything();
+    if (!isObject(schema)) return this.#anything;
     if (typeof schema.$ref === 'string') return this.of(this.#find(schema.$ref), depth + 1);
     if ('const' in schema) return fc.constant(schema.const);
     if (Array.isArray(schema.enum)) return fc.constantFrom(...(schema.enum as unknown[]));
@@ -117,7 +123,7 @@ class Generator {
       case 'object':
         return this.#object(schema, depth);
       default:
-        return anything();
+        return this.#anything;
     }
   }
 
@@ -144,6 +150,8 @@ class Generator {
     const others = schema.additionalProperties;
     if (!isObject(others) && properties.length > 0) return whole;
     if (others === false || (others === undefined && schema.propertyNames === undefined)) return whole;
+    if (this.#onlyKey && !Object(schema.propertyNames).enum)
+      return properties.length > 0 ? whole : this.#object({ properties: { [this.#onlyKey]: others } }, depth);
     const keys = isObject(schema.propertyNames) ? this.of({ type: 'string', ...schema.propertyNames }, depth) : KEY;
     const minKeys = number(schema.minProperties) ?? 0;
     const rest = fc.dictionary(keys as fc.Arbitrary<string>, this.of(others as JsonSchema, depth + 1), {

@@ -43,9 +43,9 @@ function validationIssues(schema: PayloadSchema, value: unknown, what: string): 
 }
 
 /** Returns an arbitrary built from the schema's JSON Schema, if it has one. Some of its values may fail validation. */
-export function schemaArbitrary(schema: PayloadSchema): fc.Arbitrary<unknown> | undefined {
+export function schemaArbitrary(schema: PayloadSchema, onlyKey?: string): fc.Arbitrary<unknown> | undefined {
   const json = jsonSchemaOf(schema);
-  return json === undefined ? undefined : jsonSchemaArbitrary(json);
+  return json === undefined ? undefined : jsonSchemaArbitrary(json, onlyKey);
 }
 
 /** Returns the values that a schema lists as constants or in enumerations. */
