@@ -52,7 +52,7 @@ describe('a machine whose delay comes from its input', () => {
     const invalid = renewing(context, ({ context }) => context.end * DAY, 'later');
     const options = { ...by({ delays: { due: 'later' } }), entities: kind };
     await expect(checkUpgrade(before, invalid, options)).rejects.toThrow('NaN');
-    const wider = renewing(({ input }) => ({ end: input.end, currency: input.currency ?? 'EUR' }), due);
+    const wider = renewing(({ input }) => ({ end: input.end, currency: input.country === 'US' ? 'USD' : 'EUR' }), due);
     await expect(checkUpgrade(before, wider, { entities: kind })).rejects.toThrow('lacks currency');
     expect(() => checkUpgrade(before, wider)).toThrow('lacks currency');
   });

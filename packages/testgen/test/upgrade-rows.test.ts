@@ -85,7 +85,7 @@ it('migrates a row from its own version, and one of plain XState from plainVersi
   expect(report.dropped).toMatchObject([{ ids: ['plain'], cause: expect.stringContaining('euros') }]);
   for (const [plainVersion, cause] of [
     [undefined, 'pass plainVersion'],
-    [2, 'lacks cents'],
+    [2, '"euros" has gone, and "cents" has appeared'],
   ] as const) {
     const { details } = await failureOf(checkUpgrade(before, after, { ...options, plainVersion }));
     expect(details.report.unrestorable).toMatchObject([{ ids: ['plain'], cause: expect.stringContaining(cause) }]);

@@ -16,8 +16,8 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { asRecord } from '../values/as-record.ts';
-import { checkInputIsKnown } from './generated.ts';
 import { judgeStep } from './judge.ts';
+import { checkInputIsKnown } from './new-contexts.ts';
 import { type Release, reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
 import { UnmatchedNames } from './unmatched.ts';

@@ -3,9 +3,7 @@ import {
   type ActorRecord,
   convertsContext,
   describeRenaming,
-  fieldPathsOf,
   gainedFieldsIn,
-  hasFieldAt,
   leftFieldsIn,
   type RestoreResult,
   StorageDecoder,
@@ -14,20 +12,24 @@ import {
   withoutPaths,
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyStateMachine } from 'xstate';
-import type { InitialFields } from './generated.ts';
+import { LackingFieldError } from './lacking-fields.ts';
+import type { NewContexts } from './new-contexts.ts';
 import { describeReachedRenaming, type ReachedChanges } from './reached-fields.ts';
 
-/** A restored context lacks a field that the new machine always has. */
-export class LackingFieldError extends Error {}
-
-/** Throws if a context lacks a field that each given input sets, and has one that none sets. */
-function checkSpread(context: object, real: InitialFields['real']): void {
-  const isAlwaysSet = (field: string) => real.every((each) => each[field] !== undefined);
+/**
+ * Throws if a context lacks a field that each given input sets, and has one that none sets.
+ * The inputs may have the old form, so a field that a migration has `removed` does not count.
+ */
+function checkSpread(context: object, real: NewContexts['real'], removed: readonly string[]): void {
+  const isAlwaysSet = (field: string) => !removed.includes(field) && real.every((each) => each[field] !== undefined);
   const lacking = Object.keys(real[0] ?? {}).filter((field) => !(field in context) && isAlwaysSet(field));
   const other = Object.keys(context).filter((field) => !real.some((each) => field in each));
   if (lacking.length > 0 && other.length > 0)
     throw new LackingFieldError(
-      `its context lacks ${lacking.join(', ')}, which may be the new name of ${other.join(', ')}; add that in "context", or give an input without it`,
+      'its context',
+      lacking,
+      `, which each of the inputs has, and has ${other.join(', ')}, which none has`,
+      ' if it is the new name, or else give an input without it',
     );
 }
 
@@ -40,7 +42,7 @@ export function leftFieldsOf(
   record: ActorRecord,
   restored: RestoreResult,
   old: AnyStateMachine,
-  fieldsOf: (machine: AnyStateMachine) => InitialFields,
+  fieldsOf: (machine: AnyStateMachine) => NewContexts,
   changes: ReachedChanges,
 ): string[] {
   const visit = (before: unknown, stored: ActorRecord['snapshot'], path: readonly string[]): string[] => {
@@ -50,34 +52,37 @@ export function leftFieldsOf(
     const inChildren = Object.entries(stored.children).flatMap(([id, { src, snapshot }]) =>
       visit(before.implementations.actors[src], snapshot, [...path, id]),
     );
-    const { sample, varying, isOpen, real } = fieldsOf(machine);
-    if (isOpen && path.length === 0) checkSpread(context, real);
+    const own = fieldsOf(machine);
+    const { sample } = own;
+    const isOpen = own.isOpenAt('');
     const migrations = restored.migrationsAt(path);
     const former = fieldsOf(before).sample ?? {};
-    const formerFields = fieldPathsOf(former);
+    const formerFields = fieldsOf(before).samplePaths;
     const added = restored.addedFieldsAt(path);
     const unfilled = withoutPaths(context, [...added, ...restored.defaultsAt(path)]);
     const original = new StorageDecoder(true).value(stored.context, path);
+    const removed = [...Object.keys(Object(original)), ...migrations.flatMap(({ drops = [] }) => drops)];
+    if (isOpen && path.length === 0) checkSpread(context, own.real, removed);
     // A generated input may leave a field undefined. Only a conversion needs its value.
     const filled = migrations.some(convertsContext)
       ? original
       : withDefaults(original, Object.fromEntries(Object.keys(former).map((field) => [field, null])));
     const left = leftFieldsIn(filled, formerFields, sample);
-    const gained = gainedFieldsIn(unfilled, formerFields, fieldPathsOf(sample));
+    const gained = gainedFieldsIn(unfilled, formerFields, own.samplePaths);
+    const declared = own.declared.union(fieldsOf(before).declared);
     const renaming =
       describeRenaming({ stored: original, migrations, left, ...gained }) ??
-      describeReachedRenaming(changes.get(path.length > 0 ? `${actor?.src}` : ''), original, unfilled, migrations);
+      describeReachedRenaming(
+        changes.get(path.length > 0 ? `${actor?.src}` : ''),
+        original,
+        unfilled,
+        migrations,
+        declared,
+      );
     if (renaming && (path.length === 0 || status === 'active'))
       throw new UnconvertedError(`in ${path.length > 0 ? `"${actor?.src}"` : 'the machine'}, ${renaming}`);
-    const guessed = typeof machine.config.context === 'function' ? added.filter((each) => varying.includes(each)) : [];
-    if (guessed.length > 0)
-      throw new LackingFieldError(
-        `its context lacks ${guessed.join(', ')}, which depends on the input; add that in "context"`,
-      );
-    // A record without the names gets no nested fields.
-    const nested = gained.unset.filter((field) => hasFieldAt(context, field) === false);
-    if (typeof machine.config.context === 'object' && nested.length > 0)
-      throw new LackingFieldError(`its context lacks ${nested.join(', ')}; add that in "context"`);
+    const guessed = typeof machine.config.context === 'function' ? added.filter((each) => own.isVarying(each)) : [];
+    if (guessed.length > 0) throw new LackingFieldError('its context', guessed, ', which depends on the input');
     // A conversion may copy a field and keep the old one.
     if (!sample || isOpen || migrations.some(convertsContext)) return inChildren;
     const owner = path.length > 0 ? ` of "${actor?.src}"` : '';

@@ -1,4 +1,4 @@
-import { withPatchedGlobals } from '@synod/statechart/internal';
+import { unlessThrown, withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type RunNode, StateSearch } from '../explore/search.ts';
 import { keyWithoutPayload, possibleStimuli } from '../explore/stimuli.ts';
@@ -9,6 +9,7 @@ import type { Stimulus } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
 import { withEventOrder } from '../world/subject.ts';
 import { tolerantSubjectOf, unlessRefused } from './generated.ts';
+import type { NewContexts } from './new-contexts.ts';
 
 /** Maximum values to try per event or actor result. */
 const VALUES = 4;
@@ -40,7 +41,11 @@ function hasValue(step: Stimulus): boolean {
  * Yields a machine's reachable snapshots. New combinations of states come first, so that a growing context cannot
  * exhaust `maxSnapshots` early.
  */
-export function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
+export function* reachable(
+  machine: AnyStateMachine,
+  options: PayloadOptions,
+  contexts: NewContexts,
+): Generator<Reached> {
   const payloads = createPayloads(machine, payloadOptionsOf(options));
   const subject = withEventOrder(tolerantSubjectOf(machine), payloads);
   const search = new StateSearch<Reached>();
@@ -55,7 +60,9 @@ export function* reachable(machine: AnyStateMachine, options: PayloadOptions): G
     if (world) search.reach(world.key, { world, isGenerated, parent, step }, costOf);
   };
   const generatesInputs = !Array.isArray(options.inputs) && payloads.inputs.some((each) => each !== undefined);
-  for (const input of payloads.inputs) add(() => subject.start(input), generatesInputs);
+  for (const input of [...payloads.inputs, ...(options.inputs ? [] : contexts.fullInputs)])
+    for (const parsed of unlessThrown(() => [contexts.inputFor(input)]) ?? [])
+      add(() => subject.start(parsed), generatesInputs);
   for (const reached of search.nodes()) {
     yield reached;
     withPatchedGlobals(() => {

@@ -1,12 +1,14 @@
-import { isPlainObject } from '@synod/protocol/internal/values';
-import { isMap, isSet, unlessThrown } from '@synod/statechart/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import { describeRenaming, type Migration, withoutPaths } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
+import { entryOf } from '../values/memoize.ts';
 import type { LazySubjectState } from '../world/world.ts';
+import { FieldIndex, nameOf, ownerOf } from './field-paths.ts';
+import type { NewContexts } from './new-contexts.ts';
 import { reachable } from './reachable.ts';
 
-// Finds a renaming among the fields that steps set, by comparing the contexts that two machines reach.
+// Finds a renaming among the fields that steps or the input set, by comparing the contexts that two machines reach.
 
 const MAX_SNAPSHOTS = 300;
 
@@ -19,42 +21,34 @@ interface Change {
 /** By the `src` of a child machine, or by '' for the root. */
 export type ReachedChanges = ReadonlyMap<string, readonly Change[]>;
 
-/** Yields the path and the value of each field, with `*` for the items of a list or Map. */
-function* fieldsIn(value: unknown, prefix = '', ancestors: readonly unknown[] = []): Generator<[string, unknown]> {
-  if (ancestors.includes(value)) return;
-  if (Array.isArray(value) || isSet(value) || isMap(value))
-    for (const item of value.values()) yield* fieldsIn(item, `${prefix}*.`, [...ancestors, value]);
-  else if (isPlainObject(value))
-    for (const [key, part] of Object.entries(value)) {
-      yield [prefix + key, part];
-      yield* fieldsIn(part, `${prefix}${key}.`, [...ancestors, value]);
-    }
-}
+type ContextsOf = (machine: AnyStateMachine) => NewContexts;
 
-function reachedPathsOf(machine: AnyStateMachine, options: PayloadOptions): Map<string, Set<string>> {
+function reachedPathsOf(machine: AnyStateMachine, options: PayloadOptions, contextsOf: ContextsOf) {
   const found = new Map<string, Set<string>>();
   let snapshots = 0;
-  for (const { world } of reachable(machine, options)) {
+  for (const { world } of reachable(machine, options, contextsOf(machine))) {
     for (const { path, src, snapshot } of (world as LazySubjectState).open.actors.values()) {
-      const key = path === '' ? '' : `${src}`;
       if (!snapshot.machine) continue;
-      const paths = found.get(key) ?? new Set();
-      for (const [field] of fieldsIn(snapshot.context)) paths.add(field);
-      found.set(key, paths);
+      const { declared } = contextsOf(path === '' ? machine : snapshot.machine);
+      const paths = entryOf(found, path === '' ? '' : `${src}`, () => new Set(declared));
+      for (const field of new FieldIndex([snapshot.context], declared).paths) paths.add(field);
     }
     if (++snapshots === MAX_SNAPSHOTS) break;
   }
   return found;
 }
 
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('.') + 1);
-const ownerOf = (path: string): string => path.slice(0, path.lastIndexOf('.') + 1);
-
-export function reachedChangesOf(old: AnyStateMachine, next: AnyStateMachine, options: PayloadOptions): ReachedChanges {
+export function reachedChangesOf(
+  old: AnyStateMachine,
+  next: AnyStateMachine,
+  options: PayloadOptions,
+  contextsOf: ContextsOf,
+): ReachedChanges {
   // The options may name events that only one of the machines has.
   const [before, after] = (old === next ? [] : [old, next]).map(
     (machine) =>
-      unlessThrown(() => reachedPathsOf(machine, options)) ?? unlessThrown(() => reachedPathsOf(machine, {})),
+      unlessThrown(() => reachedPathsOf(machine, options, contextsOf)) ??
+      unlessThrown(() => reachedPathsOf(machine, {}, contextsOf)),
   );
   const changes = new Map<string, Change[]>();
   for (const [key, former] of before ?? []) {
@@ -70,26 +64,33 @@ export function reachedChangesOf(old: AnyStateMachine, next: AnyStateMachine, op
   return changes;
 }
 
-/** A stored context has other keys in its maps than a generated one, so this looks for a field by its name. */
+/**
+ * Returns a test for whether a context has a value in a field. Its maps may have other keys than generated ones, so
+ * unless the path is `declared`, any field of that name counts.
+ */
+function hasValueIn(context: unknown, declared: ReadonlySet<string>): (path: string) => boolean {
+  const index = new FieldIndex([context], declared);
+  return (path) => {
+    const isExact = declared.has(path);
+    const owners = isExact ? index.objects.get(ownerOf(path)) : [...index.objects.values()].flat();
+    return !!owners?.some((each) => Object.hasOwn(each, nameOf(path)) && each[nameOf(path)] !== undefined);
+  };
+}
+
 export function describeReachedRenaming(
   changes: readonly Change[] | undefined,
   stored: unknown,
   migrated: unknown,
   migrations: readonly Migration[],
+  declared: ReadonlySet<string>,
 ): string | undefined {
   if (!changes?.length) return undefined;
-  const namesIn = (context: unknown) =>
-    new Set([...fieldsIn(context)].flatMap(([path, value]) => (value === undefined ? [] : nameOf(path))));
-  const had = namesIn(
-    withoutPaths(
-      stored,
-      migrations.flatMap(({ drops = [] }) => drops),
-    ),
-  );
-  const has = namesIn(migrated);
+  const dropped = migrations.flatMap(({ drops = [] }) => drops);
+  const had = hasValueIn(withoutPaths(stored, dropped), declared);
+  const has = hasValueIn(migrated, declared);
   for (const { gone, appeared } of changes) {
-    const left = had.has(nameOf(gone)) ? [gone] : [];
-    const set = appeared.filter((path) => has.has(nameOf(path)));
+    const left = had(gone) ? [gone] : [];
+    const set = appeared.filter(has);
     const unset = appeared.filter((path) => !set.includes(path));
     const renaming = describeRenaming({ stored, migrations, left, set, unset });
     if (renaming) return renaming;

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import { describeError, unlessThrown } from '@synod/statechart/internal';
+import { describeError, isMachine, unlessThrown } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
@@ -24,9 +24,11 @@ import {
 import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { initialFieldsOf } from './generated.ts';
-import { LackingFieldError, leftFieldsOf } from './left-fields.ts';
+import { FieldIndex } from './field-paths.ts';
+import { lackingFieldsOf } from './lacking-fields.ts';
+import { leftFieldsOf } from './left-fields.ts';
 import { missingTimersOf } from './missing-timers.ts';
+import { NewContexts } from './new-contexts.ts';
 import { reachedChangesOf } from './reached-fields.ts';
 
 export type Restored = RestoreResult;
@@ -52,6 +54,8 @@ const LACKS_SOMETHING = /entered the state is not stored|has no logic|is unknown
 
 interface CheckedRestore {
   readonly restored: Restored;
+  /** The paths of the fields in its contexts. */
+  readonly paths: ReadonlySet<string>;
   readonly unconverted: readonly string[];
   readonly dropped: readonly string[];
   readonly missingTimers: readonly string[];
@@ -67,19 +71,26 @@ export function restorerOf(
   options: Versions & PayloadOptions,
   host = IDLE_HOST,
 ): (record: ActorRecord, dropped?: readonly DroppedFields[]) => CheckedRestore {
-  const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFieldsOf(each, options));
-  const changes = reachedChangesOf(old.machine, machine, options);
+  const fieldsOf = memoizeWeak(
+    (each: AnyStateMachine) => new NewContexts(each, options, each !== machine && each !== old.machine),
+  );
+  const changes = reachedChangesOf(old.machine, machine, options, fieldsOf);
   /** Throws if a restored machine or child machine lacks a field that a new one has. Describes the optional ones. */
-  const checkFields = ({ machine: own, context, children }: AnyMachineSnapshot, what: string): string[] => {
-    if (!own) return [];
-    const { fields, optional } = fieldsOf(own);
-    const isLacking = (field: string) => !(field in context);
-    const lacking = fields.filter(isLacking);
-    if (lacking.length > 0) throw new LackingFieldError(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
+  const checkFields = (snapshot: AnyMachineSnapshot, before: unknown, what: string, paths: Set<string>): string[] => {
+    if (!snapshot.machine) return [];
+    const own = fieldsOf(snapshot.machine);
+    const former = isMachine(before) ? before : undefined;
+    const index = new FieldIndex([snapshot.context], own.declared);
+    for (const path of index.paths) paths.add(path);
     return [
-      ...optional.filter(isLacking).map((field) => `${what} lacks ${field}, which a new one gets from its input`),
-      ...Object.values<AnyActorRef>(children).flatMap((child) =>
-        checkFields(child.getSnapshot(), `the context of its actor ${child.src}`),
+      ...lackingFieldsOf(what, index, own, former && fieldsOf(former)),
+      ...Object.values<AnyActorRef>(snapshot.children).flatMap((child) =>
+        checkFields(
+          child.getSnapshot(),
+          former?.implementations.actors[`${child.src}`],
+          `the context of its actor ${child.src}`,
+          paths,
+        ),
       ),
     ];
   };
@@ -103,15 +114,18 @@ export function restorerOf(
   return (record, dropped) => {
     const restored = restoreActor(machine.id, machine, record, options, host, dropped);
     saveActor(machine.id, restored.actor, options.version);
-    const optional = checkFields(restored.actor.snapshot, 'its context');
+    const left = leftFieldsOf(record, restored, old.machine, fieldsOf, changes);
+    const paths = new Set<string>();
+    const optional = checkFields(restored.actor.snapshot, old.machine, 'its context', paths);
     checkValues(record, restored);
     checkEvents(record, restored);
     const { undeclared = [], remaining = [], unrecovered = [] } = restored.contexts ?? {};
     return {
       restored,
+      paths,
       unconverted: [
         ...unconvertedValues(restored),
-        ...leftFieldsOf(record, restored, old.machine, fieldsOf, changes),
+        ...left,
         ...optional,
         ...remaining.map(describeRemaining),
         ...restored.timerDoubts,

@@ -3,7 +3,7 @@ import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
 import { type ActorRecord, checkVersions, fromRow } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
-import { checkInputIsKnown } from './generated.ts';
+import { checkInputIsKnown } from './new-contexts.ts';
 import { IDLE_HOST } from './restore.ts';
 import type { StoredEntity } from './stored.ts';
 

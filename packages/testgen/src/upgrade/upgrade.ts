@@ -25,7 +25,7 @@ import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
-import { checkInputIsKnown } from './generated.ts';
+import { checkInputIsKnown, NewContexts } from './new-contexts.ts';
 import { reachable } from './reachable.ts';
 import { restorerOf, upgradeFailed } from './restore.ts';
 import { checkRowUpgrade, type RowUpgradeOptions, type RowUpgradeReport } from './rows.ts';
@@ -126,13 +126,14 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
   const dropped = new Set<string>();
   const old = { machine: before, version: from };
   const next = { ...options, machine: after };
-  const failures = new Failures(before, next);
+  const contexts = new NewContexts(before, options);
+  const failures = new Failures(contexts, next);
   const names = new UnmatchedNames();
   const machines = new Map([['', before]]);
   const restore = restorerOf(old, after, options);
   let snapshots = 0;
   let isComplete = true;
-  for (const reached of reachable(before, options)) {
+  for (const reached of reachable(before, options, contexts)) {
     isComplete = snapshots < maxSnapshots;
     if (!isComplete) break;
     snapshots++;
@@ -153,7 +154,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       for (const each of result.dropped) dropped.add(each);
       for (const each of result.missingTimers) missingTimers.add(each);
       names.note(result.restored);
-      failures.hasRestored = true;
+      for (const each of result.paths) failures.restoredPaths.add(each);
     } catch (error) {
       const way = () => (reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start');
       failures.add(error, record, reached.isGenerated, way);
