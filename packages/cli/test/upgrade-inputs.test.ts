@@ -195,7 +195,8 @@ describe('a correct program passes', () => {
 
 it('a schema that shows no fields needs inputs', async () => {
   const opaque = (field: string) => {
-    const validate = (value: Any) => (value?.part?.[field] ? { value } : { issues: [{ message: 'invalid' }] });
+    const validate = (value: Any) =>
+      Object.keys(value?.part ?? {}).includes(field) ? { value } : { issues: [{ message: 'invalid' }] };
     return chart((input) => input, { '~standard': { version: 1, vendor: 'own', validate } });
   };
   const options = { entities: await storedBy(opaque('net'), { part: { net: 1 } }) };
