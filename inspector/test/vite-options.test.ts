@@ -44,6 +44,7 @@ it.each([
   [{ filter: () => true }, 'has no option "filter"'],
   [{ name: 'my shop' }, 'not a valid app name'],
   [{ url: '5173' }, 'must be a URL'],
+  [{ redact: ['iban,ssn'] }, 'hides nothing'],
 ])('rejects inspectAll: %o', (inspectAll, cause) => {
   expect(() => synod({ inspectAll: inspectAll as never })).toThrow(cause);
 });

@@ -1,6 +1,5 @@
 import { assert } from '@synod/protocol';
 import { asInspectionEvent } from '@synod/protocol/internal/observer';
-import { redactWarnings } from '@synod/protocol/internal/secrets';
 import { traceHeader } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError, isXState6, xstate6Error } from '@synod/statechart/internal';
 import * as v from 'valibot';
@@ -130,8 +129,6 @@ function joinConnection(options: SynodInspectorOptions): SynodInspector & Defaul
   checkOptions('createSynodInspector', options, OPTIONS, { within: { limits: 'characters depth items values' } });
   const { url, token, name = nameInScope(), acceptEvents = false } = options;
   assertAppOptions(options);
-  for (const text of redactWarnings(Array.isArray(options.redact) ? options.redact : []))
-    warnOnce(text, { code: 'OPTION_INVALID', text });
   if (url === undefined) {
     // Server-side rendering runs the same code without the plugin.
     const text = 'createSynodInspector has no url. Pass one, or add the plugin of @synod/inspector/vite.';

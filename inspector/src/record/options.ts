@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
-import { SecretPolicy } from '@synod/protocol/internal/secrets';
+import { checkRedact, SecretPolicy } from '@synod/protocol/internal/secrets';
 import type { ActorReference } from '@synod/protocol/internal/trace';
 import type { AnyEventObject } from 'xstate';
 import type { NoteSecret, RecordSecrets } from './record-secrets.ts';
@@ -73,6 +73,7 @@ export function assertAppOptions(options: RecordingOptions & { readonly name?: s
     typeof redact === 'function' || (Array.isArray(redact) && redact.every((each) => typeof each === 'string')),
     'redact must be a list of field names, or a function',
   );
+  if (typeof redact !== 'function') checkRedact(redact);
 }
 
 /** The policy of an app. A function in `redact` overrides it for single values. */

@@ -227,6 +227,8 @@ it('lists, resends and drops kept messages', async () => {
   const { run, json } = commandsFor('--data', directory);
   await (await keepMessages(onDisk(directory))).system.shutdown();
   expect((await run('list')).out).toContain('0 parked), 2 kept messages');
+  for (const command of ['kept till', 'show till 1'])
+    expect(await run(`${command} --redact plate,iban`)).toMatchObject(refusal(2, 'hides nothing'));
   const { out } = await run('kept till --redact plate');
   expect(out).toMatch(/^KEY .*\n(.* ENTITY_NOT_FOUND .*HOLD.*\n){2}$/);
   for (const hidden of ['hunter2', 'XY-1', 'DE7', '\x1b']) expect(out).not.toContain(hidden);

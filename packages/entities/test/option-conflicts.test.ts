@@ -12,7 +12,9 @@ test.each([
   expect(t.logs).toMatchObject(names.map((name) => ({ code: 'OPTION_CONFLICT', text: expect.stringContaining(name) })));
 });
 
-test('a doubtful item of redact gets a warning', async () => {
-  const { t } = await start({}, { redact: ['iban,ssn'] });
-  expect(t.logs).toMatchObject([{ code: 'OPTION_INVALID', text: expect.stringContaining('"iban,ssn"') }]);
+test.each(['iban,ssn', '*iban*'])('the item %j of redact is refused at the start', async (item) => {
+  await expect(start({}, { redact: [item] })).rejects.toMatchObject({
+    code: 'OPTION_INVALID',
+    message: expect.stringContaining(`"${item}"`),
+  });
 });

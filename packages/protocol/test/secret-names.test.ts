@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { SecretPolicy } from '../src/secrets/policy.ts';
-import { redactWarnings } from '../src/secrets/secret-names.ts';
+import { checkRedact } from '../src/secrets/secret-names.ts';
 
 const MANUAL = readFileSync(new URL('../../docs/reference/secrets.md', import.meta.url), 'utf8');
 
@@ -33,12 +33,29 @@ it('a name in redact hides its plural, but a plural does not hide the name', () 
   expect([isHidden('ibans', ['iban']), isHidden('iban', ['ibans'])]).toEqual([true, false]);
 });
 
-it.each(['iban,ssn', 'iban ssn', '$.user.iban', 'user["iban"]', 'user/iban', '*iban*', '*', 'context', '', '!'])(
-  'the item %j of redact gets one warning',
-  (item) => expect(redactWarnings(['iban', item, item])).toEqual([expect.stringContaining(JSON.stringify(item))]),
+it.each(['iban,ssn', 'iban;ssn', 'iban|ssn', 'user["iban"]', "user['iban']", '*iban*', '*', 'context.*', '!', '!a,b'])(
+  'the item %j of redact is refused',
+  (item) =>
+    expect(() => checkRedact(['iban', item])).toThrow(
+      expect.objectContaining({ code: 'OPTION_INVALID', message: expect.stringContaining(JSON.stringify(item)) }),
+    ),
 );
 
-it('names, paths and exemptions get no warning', () => {
+it('names, paths and exemptions are accepted', () => {
   const items = ['iban', 'x-id', '$ref', 'größe', 'context.user.ssn', 'users.*.ssn', 'users[0].ssn', '!a.token', '2'];
-  expect(redactWarnings(items)).toEqual([]);
+  // The empty item comes from `''.split(',')`.
+  expect(() => checkRedact([...items, 'users[*].ssn', 'user.*', ''])).not.toThrow();
+});
+
+it.each(["mother's name", 'https://example.com/email', '@id', 'user:ssn', 'user[email]', 'input', 'context', '1.2'])(
+  'the unusual name %j is accepted, and hides its field',
+  (name) => {
+    checkRedact([name]);
+    expect(isHidden(name, [name])).toBe(true);
+  },
+);
+
+it.each(['$.user.iban', '$..iban', '$.context.user.iban'])('the JSONPath %j hides its field', (path) => {
+  checkRedact([path]);
+  expect(SecretPolicy.of([path]).hides(['user'], {}, 'iban', 'text')).toBe(true);
 });

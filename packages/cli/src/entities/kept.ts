@@ -4,13 +4,13 @@ import { truncateText } from '@synod/protocol/internal/trace';
 import { countWithNoun, EXIT, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';
 import { type StoreFlags, withStore } from './store.ts';
-import { fieldsText, printRedactWarnings, printWarning, TERMINAL_LIMIT, tableText, timeText } from './text.ts';
+import { checkRedactFlag, fieldsText, printWarning, TERMINAL_LIMIT, tableText, timeText } from './text.ts';
 
 type KeptFlags = StoreFlags & Readonly<{ limit?: number; redact?: readonly string[]; resent?: boolean }>;
 
 export function runKept(name: string, { resent = false, ...flags }: KeptFlags): Promise<void> {
   const { json = false, redact = [], limit = process.stdout.isTTY && !json ? TERMINAL_LIMIT : Infinity } = flags;
-  printRedactWarnings(flags);
+  checkRedactFlag(flags);
   const list = async (kind: StoredKind) => {
     const keys = await keptKeysOf(kind, { resent });
     const rows = [['KEY', resent ? 'RESENT' : 'KEPT', 'VERSION', 'FROM', 'TO', 'CODE', 'EVENT']];

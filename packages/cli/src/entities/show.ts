@@ -4,7 +4,7 @@ import { describeState, formatCompact, plainJson, truncateText } from '@synod/pr
 import { countWithNoun, Output } from '@synod/terminal/output';
 import { printQueryWarnings } from './list.ts';
 import { type StoreFlags, withStore } from './store.ts';
-import { fieldsText, printRedactWarnings, tableText, timeText } from './text.ts';
+import { checkRedactFlag, fieldsText, tableText, timeText } from './text.ts';
 
 type ShowFlags = StoreFlags & { readonly last: number; readonly redact?: readonly string[] };
 type Step = EntityReport['history'][number];
@@ -99,7 +99,7 @@ function reportText(name: string, report: Omit<EntityReport, 'redact'>): string 
 
 export async function runShow(name: string, id: string, flags: ShowFlags): Promise<void> {
   const output = new Output(flags.json === true);
-  printRedactWarnings(flags);
+  checkRedactFlag(flags);
   const { redact, ...stored } = await withStore(flags, 'getSnapshot() and history', (access) =>
     openKind(access, name, (kind) => printQueryWarnings(kind, flags).then(() => reportEntity(kind, id, flags))),
   );

@@ -1,6 +1,7 @@
-import { redactWarnings, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { checkRedact, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { formatCompact } from '@synod/protocol/internal/trace';
 import { escapeLine } from '@synod/protocol/internal/values';
+import { usageError } from '@synod/terminal/options';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import { writeErr } from '@synod/terminal/stdout';
 
@@ -32,9 +33,13 @@ export const fieldsText = (fields: object): string =>
 
 export const tableText = (rows: readonly (readonly string[])[]): string => formatTable(rows, () => undefined);
 
-/** Warns of the doubtful values of `--redact`. */
-export function printRedactWarnings(flags: { readonly json?: boolean; readonly redact?: readonly string[] }): void {
-  for (const text of redactWarnings(flags.redact ?? [])) printWarning(flags, `OPTION_INVALID: ${text}`);
+/** @throws SynodError `USAGE` for a malformed value of `--redact`. */
+export function checkRedactFlag({ redact = [] }: { readonly redact?: readonly string[] }): void {
+  try {
+    checkRedact(redact);
+  } catch (error) {
+    throw usageError((error as Error).message);
+  }
 }
 
 /** Unlike a remark, a warning also appears with `--json`. */

@@ -1,4 +1,4 @@
-import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { checkRedact, redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
@@ -105,6 +105,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
       'option redact',
       `use a list of field names, with at most ${MAX_REDACT_LENGTH} characters in all`,
     );
+  checkRedact(redact);
   if (store && typeof store.open !== 'function' && !('then' in store))
     throw entityInvalidError('option store', 'use a store such as postgresStore(pool)');
   if (peers && store) throw entityInvalidError('options', 'give either peers or store');

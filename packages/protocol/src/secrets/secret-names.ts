@@ -1,5 +1,7 @@
-/** A value moves between these parts of a record, so a path applies to all of them. */
-const ROOT = /^(context|event|input|output|by)\.(?=.)/;
+import { SynodError } from '@synod/statechart/internal';
+
+/** A value moves between these parts of a record, so a path applies to all of them. `$.` begins a JSONPath. */
+const ROOT = /^(\$\.(?=.))?((context|event|input|output|by)\.(?=.))?/;
 const MAX_KNOWN_KEYS = 4_096;
 const MAX_KNOWN_LENGTH = 64;
 
@@ -19,21 +21,20 @@ const pathOf = (name: string): string[] =>
 /** Whether a name in `redact` exempts a field from the built-in names. */
 export const isExemption = (name: string): boolean => name.startsWith('!');
 
-const NAME = String.raw`\$*[\p{L}\p{M}\d_-][\p{L}\p{M}\d_$-]*`;
-/** Names with dots between them. Indexes and `*` may stand before the last name. It is slow to compile. */
-const PATH = String.raw`^!?((${NAME}|\*+)(\[(\d+|\*)?\])*\.)*${NAME}$`;
+/** The signs of a list, a pattern or a quotation. Other signs occur in real names, as in `@id` or `first name`. */
+const MALFORMED_PART = /[,;|*^"]|^'/;
 
-/**
- * Describes each item of `redact` that is probably a mistake, for the warning `OPTION_INVALID`.
- * Such an item is no error, because a field may have any name.
- */
-export const redactWarnings = (names: readonly string[]): string[] =>
-  [...new Set(names)]
-    .filter((name) => !new RegExp(PATH, 'u').test(name) || ROOT.test(`${name}.*`) !== ROOT.test(name))
-    .map(
-      (name) =>
-        `The item ${JSON.stringify(name)} of redact may hide nothing; give each field as a name or a path, such as "iban" or "user.iban".`,
-    );
+/** Refuses a list or a pattern in place of one name or path. @throws SynodError `OPTION_INVALID`. */
+export function checkRedact(names: readonly string[]): void {
+  for (const name of names) {
+    const path = pathOf(name.replace(/^!/, ''));
+    if (path.length > 0 ? path.some((part) => MALFORMED_PART.test(part)) : /[*!]/.test(name))
+      throw new SynodError(
+        'OPTION_INVALID',
+        `The item ${JSON.stringify(name)} of redact hides nothing; give each field as its own name or path, such as "iban" or "user.iban".`,
+      );
+  }
+}
 
 /** Matches the names and paths in an option `redact`, for `SecretPolicy`. */
 export class SecretNames {
