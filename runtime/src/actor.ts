@@ -17,6 +17,7 @@ import type { Cell } from './cell.ts';
 import { inspectableSystem } from './cells/inspection.ts';
 import { ProtocolCell } from './cells/protocol-cell.ts';
 import type { DurabilityWaiter } from './mailbox.ts';
+import { checkNoOptions } from './system-options.ts';
 import type { EmitSubscriber, EventOf, UntypedMessage } from './typing.ts';
 
 /**
@@ -104,10 +105,16 @@ class Handle {
     this.#post = post;
   }
 
-  readonly send = (event: Message): void => this.#post(this.address, event);
+  readonly send = (event: Message, options?: unknown): void => {
+    checkNoOptions('send', options);
+    this.#post(this.address, event);
+  };
 
-  readonly dispatch = (event: Message): Promise<AnyMachineSnapshot> =>
-    new Promise((resolve, reject) => this.#post(this.address, event, { resolve, reject }));
+  readonly dispatch = (event: Message, options?: unknown): Promise<AnyMachineSnapshot> =>
+    new Promise((resolve, reject) => {
+      checkNoOptions('dispatch', options);
+      this.#post(this.address, event, { resolve, reject });
+    });
 
   readonly getSnapshot = (): AnyMachineSnapshot => this.#cell.snapshots.latest as AnyMachineSnapshot;
 

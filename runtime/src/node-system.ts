@@ -37,7 +37,7 @@ import type { SystemSnapshot } from './snapshot/system-snapshot.ts';
 import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { AskOptions, SpawnOptions, System, SystemOptions, WatchOptions } from './system.ts';
 import { nameInvalidError, nameTakenError, storageMissingError, systemStoppedError } from './system-errors.ts';
-import { checkAskOptions, checkSpawnOptions } from './system-options.ts';
+import { checkAskOptions, checkNoOptions, checkSpawnOptions } from './system-options.ts';
 import { servicesOf } from './system-services.ts';
 import { createSecretRedactor } from './trace-secrets.ts';
 import { Tracer } from './tracer.ts';
@@ -218,7 +218,8 @@ export class NodeSystem implements System {
     return this.#cluster.start();
   }
 
-  send(to: Address, message: Message): void {
+  send(to: Address, message: Message, options?: unknown): void {
+    checkNoOptions('send', options);
     if (isSingletonAddress(to)) this.#singletons.submit(to, message);
     else this.post.submit(this.#embedder, to, message);
   }
@@ -265,7 +266,8 @@ export class NodeSystem implements System {
     return this.#cells.parked;
   }
 
-  async resume(name: string): Promise<void> {
+  async resume(name: string, options?: unknown): Promise<void> {
+    checkNoOptions('resume', options);
     if (!this.#stopping) await this.#cells.resume(name, this.#host.storage);
   }
 

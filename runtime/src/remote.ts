@@ -49,7 +49,7 @@ export interface RemoteNode {
 /** Builds the handle for a node. */
 export function remoteNode(
   system: {
-    send(to: Address, message: Message): void;
+    send(to: Address, message: Message, options?: unknown): void;
     room(to: Address): Promise<void>;
     ask<TReply extends Message>(to: Address, message: Message, options?: AskOptions): Promise<TReply>;
   },
@@ -63,7 +63,7 @@ export function remoteNode(
       const actor: RemoteActor = {
         address: to,
         snapshots$: snapshots.of(to),
-        send: (message: Message) => system.send(to, message),
+        send: (message: Message, options?: unknown) => system.send(to, message, options),
         room: () => system.room(to),
         ask: (message, options) => system.ask(to, message, options),
       };

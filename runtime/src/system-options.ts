@@ -1,7 +1,7 @@
 // Checks the names of a system's options.
 // Only other packages of Synod pass `hasExpired`, `delivery` and `isLossy`, so no error offers them.
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { checkOptions, SynodError } from '@synod/statechart/internal';
+import { checkOptions, isPlainObject, misspeltName, SynodError } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
 import type { CellOptions, LeasedCellOptions } from './cells/types.ts';
 
@@ -30,4 +30,18 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
 
 export function checkAskOptions(options: AskOptions): void {
   if (!('delivery' in Object(options) || 'isLossy' in Object(options))) checkOptions('ask', options, 'timeoutMs');
+}
+
+/** The options that sending and resuming have in entities, in XState and in other libraries. */
+const FOREIGN_OPTIONS = 'key idempotencyKey by if timeoutMs timeout delay discardResults event'.split(' ');
+
+/**
+ * Refuses options in a call of a method that has none. Such a method also serves as a callback, and then gets an index,
+ * a `{ signal }` or a library's own object. So only an object that consists of options counts.
+ */
+export function checkNoOptions(owner: string, given: unknown): void {
+  if (!isPlainObject(given)) return;
+  const keys = Object.keys(given).filter((key) => key !== 'signal' && Reflect.get(given, key) !== undefined);
+  if (keys.length > 0 && keys.every((key) => misspeltName(key, FOREIGN_OPTIONS)))
+    throw new SynodError('OPTION_UNKNOWN', `${owner} has no option "${keys[0]}"; call it without options.`);
 }

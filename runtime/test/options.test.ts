@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createMachine } from 'xstate';
-import { createSystem, createWebSocketTransport } from '../src/index.ts';
+import { assign, createMachine } from 'xstate';
+import { createMemoryStorage, createSystem, createWebSocketTransport } from '../src/index.ts';
 
 const secret = randomUUID();
 const MISPLACED = {
@@ -41,4 +42,50 @@ it.each<[unknown, string, string]>([
   const spawned = system.spawn('actor', createMachine({}), options as object);
   await expect(spawned).rejects.toMatchObject({ code, message: expect.stringContaining(text) });
   await system.spawn('actor', createMachine({}));
+});
+
+describe('a method without options', () => {
+  const GO = { type: 'GO' };
+
+  async function counting() {
+    const system = await createSystem({ node: 'a', log: false, storage: createMemoryStorage() });
+    onTestFinished(() => system.shutdown());
+    const machine = createMachine({
+      context: { count: 0 },
+      on: { GO: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+    });
+    const actor = await system.spawn('actor', machine, { persist: true });
+    return { system, actor, count: async () => (await actor.dispatch({ type: 'READ' })).context.count };
+  }
+
+  it.each([
+    { idempotencyKey: 'k' },
+    { key: 'k', signal: new AbortController().signal },
+    { timeoutMs: 5 },
+    { delay: 5 },
+  ])('refuses %j, and sends nothing', async (options) => {
+    const { system, actor, count } = await counting();
+    const unknown = { code: 'OPTION_UNKNOWN', message: expect.stringContaining(`"${Object.keys(options)[0]}"`) };
+    const call = (target: object, method: string, ...args: unknown[]) => Object(target)[method](...args, options);
+    await expect(call(actor, 'dispatch', GO)).rejects.toMatchObject(unknown);
+    await expect(call(system, 'resume', 'actor')).rejects.toMatchObject(unknown);
+    expect(() => call(actor, 'send', GO)).toThrow(expect.objectContaining(unknown));
+    expect(() => call(system, 'send', actor.address, GO)).toThrow(expect.objectContaining(unknown));
+    expect(() => call(system.at('a').actor('actor'), 'send', GO)).toThrow(expect.objectContaining(unknown));
+    expect(await count()).toBe(0);
+  });
+
+  it.each(['send', 'dispatch'] as const)('%s serves as a callback that gets further arguments', async (method) => {
+    const { actor, count } = await counting();
+    const callback: (event: typeof GO, ...rest: unknown[]) => unknown = actor[method];
+    [GO, GO].forEach(callback);
+    new Set([{ ...GO, key: 'k' }]).forEach(callback);
+    new Map([['key', GO]]).forEach(callback);
+    await Readable.from([GO]).forEach(callback as never);
+    // TanStack Query calls a `mutationFn` like this, and a consumer of Kafka its handler.
+    await callback(GO, { client: {}, meta: undefined, mutationKey: ['go'] });
+    await callback(GO, { topic: 'orders', key: 'k' });
+    await callback(GO, { key: undefined });
+    expect(await count()).toBe(8);
+  });
 });
