@@ -262,6 +262,29 @@ test.for(['x'.repeat(5_000), {}])('a field that cannot be stored leaves the othe
   if (typeof bad === 'string') expect(await world.ids(claims.list({ where: { title: bad } }))).toEqual(['2']);
 });
 
+test.for([['UK', 'IE'], new Set(['UK', 'IE'])])(
+  'a query fails for a field with its value among several (%#)',
+  async (both) => {
+    const { world, claims } = await threeClaims({ fields });
+    const where = { country: 'UK' };
+    expect(await world.ids(claims.list({ where }))).toEqual(['0', '1']);
+    await world.settle(claims.get('3').create({ country: both as never }));
+    const incomplete = { code: 'ENTITY_QUERY_INCOMPLETE', message: expect.stringMatching(/3.* its field "country"/) };
+    await expect(world.ids(claims.list({ where }))).rejects.toMatchObject(incomplete);
+    await expect(world.settle(claims.count({ where }))).rejects.toMatchObject(incomplete);
+    expect(await world.ids(claims.list({ where: { country: 'FR' } }))).toEqual(['2']);
+    expect(await world.ids(claims.list({ where: { ...where, due: new Date(0).toJSON() } }))).toEqual([]);
+  },
+);
+
+test('a list finds a field that is too large to be stored, also just after another query', async () => {
+  const { world, claims } = await threeClaims({ fields });
+  const where = { country: 'x'.repeat(5_000) };
+  expect(await world.ids(claims.list({ where }))).toEqual([]);
+  await world.settle(claims.get('3').create(where));
+  expect(await world.ids(claims.list({ where }))).toEqual(['3']);
+});
+
 test.for(['list', 'count'])('%s refuses a state that the machine lacks, with the nearest one', async (method) => {
   const { world, claims } = await threeClaims({});
   const ask = (state: string) =>

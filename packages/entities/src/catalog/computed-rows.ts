@@ -1,4 +1,4 @@
-import { unlessThrown } from '@synod/statechart/internal';
+import { isSet, unlessThrown } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow, EntitySummary } from '../contract/store.ts';
 import { callFields } from '../row/details.ts';
@@ -6,7 +6,7 @@ import { entityStatusOf, stateIfReadable, statePathsOf, versionOf } from '../row
 import { viewOf } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
-import { storedFieldsOf } from '../values/fields.ts';
+import { type OnOmit, storedFieldOf, storedFieldsOf } from '../values/fields.ts';
 import { idOfRow } from '../values/ids.ts';
 import type { StateMap } from './state-map.ts';
 
@@ -20,6 +20,8 @@ export interface ComputedRow {
   readonly row: EntitySummary;
   /** Whether its fields are those of this instance's option `fields`. */
   readonly hasFields: boolean;
+  /** The items of the fields that are left out because they are an array or a Set. */
+  readonly collections?: ReadonlyMap<string, readonly unknown[]>;
   /** `later`: a later version has stored it. `unfit`: it does not fit the machine. `threw`: `fields` has thrown. */
   readonly obstacle?: 'unreadable' | 'later' | 'unfit' | 'threw';
   readonly error?: unknown;
@@ -46,8 +48,8 @@ export async function computedRowsOf(
 }
 
 /** A field that is too large to be stored still decides a condition. */
-const unlimitedFieldsOf = (settings: EntitySettings, actor: ActorRecord) =>
-  storedFieldsOf(callFields(settings, actor), () => {}, Infinity);
+const unlimitedFieldsOf = (settings: EntitySettings, actor: ActorRecord, onOmit: OnOmit = () => {}) =>
+  storedFieldsOf(callFields(settings, actor), onOmit, Infinity);
 
 function withConfirmedFields(settings: EntitySettings, row: EntitySummary, actor: ActorRecord): EntitySummary {
   if (!row.details) return row;
@@ -86,8 +88,12 @@ function computedRowOf(
     details: { ...known, enteredAt: entries, fields },
   });
   if (!settings.fields) return { row: rowWith(known.fields), hasFields: false };
+  const collections = new Map<string, unknown[]>();
+  const onOmit: OnOmit = (name, _, value) => {
+    if (Array.isArray(value) || isSet(value)) collections.set(name, Array.from(value, storedFieldOf));
+  };
   try {
-    return { row: rowWith(unlimitedFieldsOf(settings, actor)), hasFields: true };
+    return { row: rowWith(unlimitedFieldsOf(settings, actor, onOmit)), hasFields: true, collections };
   } catch (error) {
     return { row: rowWith(null), hasFields: false, obstacle: 'threw', error };
   }

@@ -116,7 +116,7 @@ export class QueryGaps {
   }
 
   /**
-   * Checks the spelling of fields. Returns false if no entity tells, or if a served list is to go on without one.
+   * Checks the spelling of fields. Returns false if no entity tells.
    * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`.
    */
   async prove(names: readonly string[], use: GapQuery['use']): Promise<boolean> {
@@ -128,12 +128,13 @@ export class QueryGaps {
     const sample = await this.#rows.stored.list({ limit: SAMPLE_ROWS });
     if (sample.length === 0) return false;
     if (unproven(sample).length === 0) return true;
-    const unseen = unproven((await this.#computed(sample)).map(({ row }) => row));
+    const computed = await this.#computed(sample);
+    const unseen = unproven(computed.map(({ row }) => row));
     try {
       if (unseen.length > 0) await checkFieldsExist(this.#rows.rows, unseen, 'order or condition');
     } catch (error) {
-      if (use !== 'page' || !isMissingField(error)) throw error;
-      this.#settings.warn(error.code, error.message);
+      // Without a result of `fields`, the field may be new. The list then fails only for a row that it cannot judge.
+      if (use !== 'page' || !isMissingField(error) || computed.some(({ hasFields }) => hasFields)) throw error;
       return false;
     }
     for (const name of unseen) this.#proven.add(name);
@@ -219,6 +220,7 @@ export class QueryGaps {
 
   /** Another host may run code with fewer fields, so only the sole host and a served list rely on an earlier look. */
   #isClean({ use }: Search, { state, status }: RowFilter, names: readonly string[]): boolean {
+    if (names.some((name) => this.#settings.omittedFields.has(name))) return false;
     for (const [key, look] of this.#looks) if (!this.#holds(look)) this.#looks.delete(key);
     const look = this.#looks.get(JSON.stringify([state, status, names]));
     return !!look && (use === 'page' || names.length === 0 || (look.seal !== undefined && look.seal === this.#seal));
@@ -268,14 +270,16 @@ export class QueryGaps {
   }
 
   /** Names what a filter needs and a computed row lacks, unless the filter's other conditions rule the row out. */
-  #unknownFor(filter: RowFilter, { names }: Search, { row, hasFields, hasUnknownStates }: ComputedRow) {
+  #unknownFor(filter: RowFilter, { names }: Search, { row, hasFields, hasUnknownStates, collections }: ComputedRow) {
     if (needsTimes(filter) ? row.details?.updatedAt === undefined : needsDetails(filter) && !row.details)
       return 'its times and version';
     const { map } = this.#rows;
     const { state } = filter;
     const mayBeIn = (path: string) => !map.isForeign(path) && (row.status !== 'done' || map.mayBeFinal(path));
     const lacksState = !!hasUnknownStates && state !== undefined && !row.states.includes(state) && mayBeIn(state);
-    const lacking = hasFields ? [] : names.filter((name) => !hasField(row, name));
+    const isAmong = (name: string) =>
+      filter.where?.[name] !== undefined && collections?.get(name)?.includes(filter.where[name]);
+    const lacking = names.filter((name) => (hasFields ? isAmong(name) : !hasField(row, name)));
     if (!lacksState && lacking.length === 0) return undefined;
     const where = Object.fromEntries(Object.entries(filter.where ?? {}).filter(([name]) => !lacking.includes(name)));
     if (!predicateOf({ ...filter, where, ...(lacksState && { state: undefined, enteredBefore: undefined }) })(row))
@@ -283,14 +287,15 @@ export class QueryGaps {
     return lacksState ? 'its state' : `its field ${JSON.stringify(lacking[0])}`;
   }
 
-  #undecidedError({ row, obstacle, error }: ComputedRow, what: string): SynodError {
+  #undecidedError({ row, collections, obstacle, error }: ComputedRow, what: string): SynodError {
     const advice = {
       threw: `the option fields fails for it (${describeError(error)}); correct that function`,
       unfit: 'it does not fit the machine; add or correct a migration, or delete it',
       unreadable: 'it cannot be read; repair or delete it',
       later: 'a later version has stored it; deploy that version, or delete it',
       none: 'it was stored without that; call migrateAll() on an instance with the options of the hosts',
-    }[obstacle ?? 'none'];
+      several: 'the option fields gives several values for that; let it return one text, number, boolean, Date or null',
+    }[obstacle ?? (collections?.size && what.startsWith('its field') ? 'several' : 'none')];
     const label = entityLabel(this.#settings.name, idOfRow(row.id));
     return incompleteError(`A query cannot judge the entity ${label} by ${what}, because ${advice}.`, error);
   }

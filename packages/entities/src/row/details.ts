@@ -79,8 +79,12 @@ export function callFields({ fields }: EntitySettings, { snapshot: { value, cont
   return fields?.(decodeStored({ value, context }, traitsByKey(traits)?.get('snapshot')) as never);
 }
 
+/** The names of fields may be data. */
+const MAX_OMITTED = 1_000;
+
 const fieldsToStore = (settings: EntitySettings, rowId: string, actor: ActorRecord): EntityFields =>
   storedFieldsOf(callFields(settings, actor), (field, why) => {
+    if (settings.omittedFields.size < MAX_OMITTED) settings.omittedFields.add(field);
     const label = entityLabel(settings.name, idOfRow(rowId));
     settings.warn('ENTITY_INVALID', `The entity ${label} lacks the field ${JSON.stringify(field)}, because ${why}.`);
   });

@@ -46,6 +46,8 @@ export interface EntitySettings
   /** False for a client without the option `version`, whose machine may well be the latest. */
   readonly knowsVersion: boolean;
   readonly redact: readonly string[];
+  /** The fields that this instance has left out of a row. A query by one of them always looks for such rows. */
+  readonly omittedFields: Set<string>;
   /** Undefined if the machine has none for events and input. */
   readonly schemas: ArgumentSchemas | undefined;
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
@@ -148,7 +150,8 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     wallTime: () => wallTime(clock),
   };
   const versions = { version, migrate, knowsVersion: isHost || options.version !== undefined };
-  return { ...numbers, ...services, ...versions, name, machine, fields, redact, schemas, isHost, url, instance };
+  const columns = { fields, omittedFields: new Set<string>() };
+  return { ...numbers, ...services, ...versions, ...columns, name, machine, redact, schemas, isHost, url, instance };
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate

@@ -21,12 +21,10 @@ export function storedFieldOf(value: unknown): EntityFields[string] | undefined 
 const bytesOf = (name: string, value: unknown): number =>
   Buffer.byteLength(name) + 8 + (typeof value === 'string' ? Buffer.byteLength(value) : 0);
 
+export type OnOmit = (name: string, why: string, value: unknown) => void;
+
 /** Converts the result of the option `fields`, and reports each omitted field. Throws unless it is an object. */
-export function storedFieldsOf(
-  values: unknown,
-  onOmit: (name: string, why: string) => void,
-  maxBytes = MAX_FIELDS_BYTES,
-): EntityFields {
+export function storedFieldsOf(values: unknown, onOmit: OnOmit, maxBytes = MAX_FIELDS_BYTES): EntityFields {
   if (isPromise(values)) values.catch(() => {});
   if (typeof values !== 'object' || !values || Symbol.iterator in values || isPromise(values))
     throw new Error('it must return a plain object');
@@ -34,7 +32,7 @@ export function storedFieldsOf(
   let bytes = 0;
   for (const name of Object.keys(values)) {
     const value = storedFieldOf(values[name as never]);
-    if (value === undefined) onOmit(name, 'it is no text, number, boolean, Date or null');
+    if (value === undefined) onOmit(name, 'it is no text, number, boolean, Date or null', values[name as never]);
     else {
       const storedName = storableText(name);
       fields[storedName] = value;
@@ -43,7 +41,7 @@ export function storedFieldsOf(
   }
   if (bytes <= maxBytes) return fields;
   for (const [name, value] of Object.entries(fields).sort((a, b) => bytesOf(...b) - bytesOf(...a))) {
-    onOmit(name, `the fields have ${bytes} bytes with it, and ${maxBytes} are allowed`);
+    onOmit(name, `the fields have ${bytes} bytes with it, and ${maxBytes} are allowed`, value);
     delete fields[name];
     bytes -= bytesOf(name, value);
     if (bytes <= maxBytes) break;
