@@ -1,5 +1,5 @@
 import { defineProtocol, type Message } from '@synod/protocol';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   type AnyActorRef,
   type AnyStateMachine,
@@ -296,5 +296,106 @@ describe('a shutdown', () => {
     again();
     await system.shutdown();
     expect(logs).toMatchObject([{ code: 'EVENTS_DROPPED', text: expect.stringContaining('"AGAIN"') }]);
+  });
+});
+
+describe('the output of a promise whose onDone fails', () => {
+  const HOUR = 3_600_000;
+
+  /** `take` runs within the step, and `act` after it is stored. Both fail until `fix` is called. */
+  function order(where: 'take' | 'act' = 'take', output: () => object = () => ({ ids: [7] })) {
+    const charge = vi.fn(async () => output());
+    let isFixed = false;
+    const fail = (place: string) => {
+      if (!isFixed && place === where) throw new Error('a bug');
+    };
+    const take = assign(({ event }) => {
+      const id = event.output.ids.shift();
+      fail('take');
+      return { id };
+    });
+    const machineWith = (more: object = {}): AnyStateMachine =>
+      createMachine({
+        context: {},
+        initial: 'paying',
+        states: {
+          paying: {
+            invoke: { src: fromPromise(charge), onDone: { target: 'paid', actions: [take, () => fail('act')] } },
+            after: { [2 * HOUR]: 'late' },
+          },
+          paid: { on: { AGAIN: 'paying' } },
+          late: {},
+        },
+        ...more,
+      } as never);
+    const fix = () => {
+      isFixed = true;
+    };
+    return { charge, machineWith, fix };
+  }
+
+  class Receipt {
+    ids = [7, 7];
+  }
+
+  it.each(['take', 'act'] as const)('is kept over restarts and a resume, if %s throws', async (where) => {
+    const { spawn, clock } = host();
+    const { charge, machineWith, fix } = order(where);
+    const { system, actor } = await spawn(machineWith());
+    await clock.advance(HOUR);
+    expect([system.parked.length, charge.mock.calls.length]).toEqual([1, 1]);
+    fix();
+    await system.resume('m');
+    await clock.advance(0);
+    expect([actor.getSnapshot().value, actor.getSnapshot().context]).toEqual(['paid', { id: 7 }]);
+    expect(charge).toHaveBeenCalledOnce();
+    await actor.dispatch(event('AGAIN'));
+    expect(charge).toHaveBeenCalledTimes(2);
+  });
+
+  it('precedes an overdue timer', async () => {
+    const { spawn, clock } = host();
+    const { machineWith, fix } = order();
+    const { system, actor } = await spawn(machineWith());
+    await clock.advance(3 * HOUR);
+    fix();
+    await system.resume('m');
+    await clock.advance(0);
+    expect(actor.getSnapshot().value).toBe('paid');
+  });
+
+  it('is kept even if it cannot be stored', async () => {
+    const { spawn, clock } = host();
+    const { charge, machineWith } = order('take', () => new Receipt());
+    const { system } = await spawn(machineWith());
+    await clock.advance(HOUR);
+    expect([system.parked.length, charge.mock.calls.length]).toEqual([1, 1]);
+  });
+
+  it('is not given to the next run of the promise', async () => {
+    const { spawn, clock, crash } = host();
+    const { charge, machineWith, fix } = order();
+    const { system, actor } = await spawn(machineWith());
+    await clock.advance(0);
+    fix();
+    await clock.advance(1_000);
+    charge.mockReturnValueOnce(new Promise(() => {}));
+    await actor.dispatch(event('AGAIN'));
+    await crash(system);
+    await spawn(machineWith());
+    expect(charge).toHaveBeenCalledTimes(3);
+  });
+
+  it('is taken before the promises that its failure has interrupted start again', async () => {
+    const { spawn, clock } = host();
+    const { machineWith, fix } = order();
+    const other = vi.fn(() => new Promise(() => {}));
+    const { system } = await spawn(machineWith({ invoke: { src: fromPromise(other) } }));
+    await clock.advance(HOUR);
+    expect(other).toHaveBeenCalledOnce();
+    fix();
+    await system.resume('m');
+    await clock.advance(0);
+    expect(other).toHaveBeenCalledTimes(2);
   });
 });

@@ -1,17 +1,20 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
-import type {
-  ActorRecord,
-  DroppedFields,
-  HostedActor,
-  RestoreResult,
-  StepTransaction,
+import {
+  type ActorRecord,
+  type DroppedFields,
+  type HostedActor,
+  type PromiseStart,
+  type RestoreResult,
+  resolvePromise,
+  type StepTransaction,
 } from '@synod/statechart/internal/host';
 import { withoutAsyncContext } from '../async-context.ts';
 import { actorCrashedError } from '../system-errors.ts';
 import { ActorCell } from './actor-cell.ts';
 import { ACTOR_FIELD, actorFieldChanges } from './actor-field.ts';
+import { KeptOutputs } from './kept-outputs.ts';
 import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
 import { outputsOf } from './step-outputs.ts';
 import type { StepCause } from './types.ts';
@@ -49,10 +52,26 @@ export class HostingCell extends ActorCell {
   readonly defersEffects = this.isDurable;
   /** Set while the machine starts, if its migration changes the dropped fields. */
   #dropped: { readonly before: readonly DroppedFields[]; readonly after: readonly DroppedFields[] } | undefined;
+  readonly #outputs = this.isDurable ? new KeptOutputs() : undefined;
 
   /** Whether the actor is about to start or restart from its stored state. */
   get isStarting(): boolean {
     return this.phase === 'starting' || this.phase === 'backingOff';
+  }
+
+  /** A kept output is a part of the restart's first step, so it precedes timers, requests and other promises. */
+  override runPromise(start: PromiseStart): PromiseLike<unknown> {
+    const outputs = this.#outputs;
+    if (!outputs) return super.runPromise(start);
+    const { actor, args, create } = start;
+    const kept = outputs.outputOf(actor);
+    if (kept) {
+      resolvePromise(actor, kept.output);
+      return new Promise(() => {});
+    }
+    const call = () => super.runPromise({ ...start, create: (given) => outputs.follow(actor, create(given)) });
+    const turn = outputs.isEmpty ? undefined : this.dueTimers(true);
+    return turn ? turn.then(() => args.signal.aborted || withoutAsyncContext(call)) : call();
   }
 
   protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {
@@ -61,7 +80,8 @@ export class HostingCell extends ActorCell {
     return this.#start(record, () => this.instantiate(seed, record, dropped));
   }
 
-  protected override restored({ contexts }: RestoreResult, before: readonly DroppedFields[] = []): void {
+  protected override restored({ actor, contexts }: RestoreResult, before: readonly DroppedFields[] = []): void {
+    this.#outputs?.moveTo(actor);
     this.#dropped = contexts && before.length + contexts.kept.length > 0 ? { before, after: contexts.kept } : undefined;
   }
 
@@ -94,6 +114,7 @@ export class HostingCell extends ActorCell {
     if (changes && cause.start && this.#dropped) changes = [...changes, droppedFieldChange(this.#dropped.after)];
     if (!live || this.live !== live) return this.#interrupted(step, cause, before);
     if (step.failure) return this.#undo(live, step, cause, before);
+    this.#outputs?.prune(live);
     this.phase = 'running';
     this.waiting = step;
     if (before) this.#keep(before, cause);
@@ -158,10 +179,13 @@ export class HostingCell extends ActorCell {
     this.waiting = undefined;
     const isRefusable = !before || undone !== undefined;
     if (cause.start && isRefusable) return this.#undoStart(step, cause, before);
+    this.#outputs?.keep([...step.touched, ...(undone?.touched ?? [])]);
     const isStored = undone && before?.isWritten;
     const restart = undone ? live.undo(step, undone) : live.undo(step);
     try {
-      if (isStored) this.conclude({ outputs: [], changes: actorFieldChanges(this.save()), isActive: true });
+      // Without this write, the restart may have a later run of the promise.
+      const lost = () => this.#outputs?.prune();
+      if (isStored) this.conclude({ outputs: [], changes: actorFieldChanges(this.save()), isActive: true, lost });
     } catch (unstorable) {
       // An action has changed the earlier context in place.
       return this.fail(unstorable, cause.entry);
