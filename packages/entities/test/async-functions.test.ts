@@ -34,6 +34,7 @@ const PROMISING: [string, () => object][] = [
   ['enqueueActions', () => on({ actions: enqueueActions(async ({ enqueue }) => enqueue(await (pay as never))) })],
   ['a check', () => on({ actions: enqueueActions(({ check }) => void check(never as never)) })],
   ['a part of a check', () => on({ actions: enqueueActions(({ check }) => void check(not(never as never))) })],
+  ['a named part of a check', () => on({ actions: enqueueActions(({ check }) => void check(not('may') as never)) })],
   ['a raise', () => on({ actions: raise(load as never) })],
   ['an emit', () => on({ actions: emit(load as never) })],
   [

@@ -2,8 +2,9 @@
 
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
+import * as v from 'valibot';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type AnyEventObject, type AnyStateMachine, assign, createMachine } from 'xstate';
+import { type AnyEventObject, type AnyStateMachine, assign, createMachine, setup } from 'xstate';
 import { entities } from '../src/index.ts';
 
 type Account = Record<string, number>;
@@ -17,12 +18,19 @@ const account = (more: (input: Account) => object): AnyStateMachine =>
       BILL: { actions: assign({ bills: ({ context }) => [{ cents: context.fee * 2 }] }) },
       WAIVE: { actions: assign({ cents: ({ context }) => context.cents - (context.fee ?? 1) }) },
       DRAFT: { actions: assign({ draft: Number.NaN }) },
+      PARSE: { actions: assign(({ context }) => ({ cents: context.cents - (context.fee ?? 1), typed: Number('x') })) },
+      TAX: { actions: assign({ cents: ({ context }) => context.cents * context.rates.vat }) },
       TOUCH: { actions: assign(({ context }) => ({ ...context })) },
     },
   } as never) as never;
 
 const before = account(() => ({}));
 const after = account((input) => ({ fee: Number(input.cents) / 10 }));
+const spreading = (fields: v.ObjectEntries): AnyStateMachine =>
+  setup({ schemas: { input: v.object({ cents: v.number(), ...fields }) } }).createMachine({
+    context: ({ input }: { input: Account }) => input,
+    on: before.config.on,
+  } as never) as never;
 const INPUT = { cents: 100 };
 
 /** Each opens its one account with a machine. The result sends an event, and gives the context. */
@@ -39,14 +47,14 @@ const HOSTS: Record<string, () => (machine: AnyStateMachine, versions?: object) 
     };
     return async (machine, versions) => {
       const accounts = storedMachine({ machine, ...rows, ...versions });
-      await accounts.create('1', INPUT);
+      if (!row) await accounts.create('1', INPUT);
       return async (event) => (await accounts.send('1', event)).snapshot.context;
     };
   },
   entities: () =>
     restarting(async (system, machine, versions) => {
       const entity = (await entities({ system, name: 'account', machine, shards: 1, ...versions })).get('1');
-      await entity.getOrCreate(INPUT);
+      if (!(await entity.getSnapshot())) await entity.create(INPUT);
       return async (event) => (await entity.send(event)).context;
     }),
   persist: () =>
@@ -73,7 +81,7 @@ describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field'
   test.each(['CHARGE', 'BILL'])('stores no NaN for %s, and goes on after a migration', async (type) => {
     const open = host();
     await open(before);
-    await expect((await open(after))({ type })).rejects.toThrow('lacks the field "fee"');
+    await expect((await open(after))({ type })).rejects.toThrow('lacks "fee"');
     const migrate = { 1: { context: (old: Account) => ({ ...old, fee: 5 }) } };
     expect(await (await open(after, { version: 2, migrate }))({ type: 'CHARGE' })).toEqual({ cents: 95, fee: 5 });
   });
@@ -85,11 +93,27 @@ describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field'
     expect(await (await host()(account(more)))({ type: 'DRAFT' })).toEqual({ cents: 100, draft: Number.NaN });
   });
 
+  test.each<[string, string, AnyStateMachine, AnyStateMachine]>([
+    ['rates.vat', 'TAX', account(() => ({ rates: {} })), account((input) => ({ rates: { vat: input.vat } }))],
+    ['fee', 'CHARGE', before, account((input) => ({ fee: input.plan === 1 ? 0 : 5 }))],
+    ['fee', 'CHARGE', spreading({}), spreading({ fee: v.number() })],
+  ])('stores no NaN from %s', async (field, type, old, machine) => {
+    const open = host();
+    await open(old);
+    await expect((await open(machine))({ type })).rejects.toThrow(`lacks "${field}"`);
+  });
+
+  test('stores the NaN from an optional field of the input, as a new actor would', async () => {
+    const send = await host()(spreading({ fee: v.optional(v.number()) }));
+    expect(await send({ type: 'CHARGE' })).toEqual({ cents: Number.NaN });
+  });
+
   test('runs a machine that expects that, also with a NaN of its own', async () => {
     const open = host();
     await (await open(before))({ type: 'DRAFT' });
     const send = await open(after);
     await send({ type: 'TOUCH' });
     expect(await send({ type: 'WAIVE' })).toEqual({ cents: 99, draft: Number.NaN });
+    expect(await send({ type: 'PARSE' })).toEqual({ cents: 98, draft: Number.NaN, typed: Number.NaN });
   });
 });

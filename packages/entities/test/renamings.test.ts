@@ -247,6 +247,41 @@ describe.each([
     expect(await upgrade(before, gaining(more), {}, input)).toStrictEqual({ owner: 'ann' });
   });
 
+  test('makes up no value for a new field that depends on its own id', async () => {
+    const after = note(({ input, self }: Given & { self: { id: string } }) => ({
+      owner: input.owner,
+      key: `pay-${self.id}`,
+      tip: 0,
+    }));
+    expect(
+      await upgrade(
+        gaining(() => ({})),
+        after,
+      ),
+    ).toStrictEqual({ owner: 'ann', tip: 0 });
+  });
+
+  test('gets no default for a field of the input that its former machine has read', async () => {
+    const total = (input: Given['input']) => ({ total: 9 * (input.count ?? 1) });
+    const after = gaining((input) => ({ ...total(input), count: input.count ?? 1, tip: input.tip ?? 0 }));
+    expect(await upgrade(gaining(total), after, {}, { ...NOTE, count: 5 })).toEqual({
+      owner: 'ann',
+      total: 45,
+      tip: 0,
+    });
+  });
+
+  test('goes on if a spread now copies a field, but not if the default beside a spread is renamed', async () => {
+    const spread = (defaults: object) => note(({ input }: Given) => ({ ...defaults, ...input }));
+    expect(
+      await upgrade(
+        gaining(() => ({})),
+        spread({ tip: 0 }),
+      ),
+    ).toEqual({ owner: 'ann', tip: 0 });
+    await expect(upgrade(spread({ hidden: false }), spread({ isPrivate: false }))).rejects.toThrow(RENAMED);
+  });
+
   test('gets a new constant beside fields that use the time, chance, and a comparison that it can repeat', async () => {
     const timed = (input: Given['input']) => ({ id: Math.random(), until: Date.now() + Number(input.days) });
     const compared = (input: Given['input']) => ({ isAnn: input.owner === 'ann' });

@@ -254,6 +254,19 @@ describe('a deadline', () => {
     expect(await host.runs()).toHaveLength(2);
   });
 
+  it.each([
+    ['has fired', 2 * HOUR],
+    ['is waiting', HOUR / 2],
+  ])('or a delay that %s goes on as a schedule, once its name stands for one', async (_, age) => {
+    const named = (job: unknown) => chart({ after: { job: { actions: record } } }, { delays: { job } });
+    const host = await startHost();
+    await (await host.deploy(named(HOUR))).create();
+    await host.advance(age);
+    await host.deploy(named(cron('0 12 * * *', { timeZone: 'UTC' })), { version: 2 });
+    await host.advance(2 * DAY);
+    expect(await host.runs()).toEqual([START + HOUR, START + 12 * HOUR, START + 36 * HOUR]);
+  });
+
   const later = (old: Args['context']) => ({ ...old, periodEnd: END + 9 * DAY });
 
   it.each([

@@ -2,9 +2,16 @@ import type { AnyActorScope } from 'xstate';
 
 type Merge = (context: object, change: object | null | undefined) => object;
 
+/** What an `assign` has computed its change from, besides the context. */
+export interface AssignSource {
+  readonly assignment: unknown;
+  readonly event: unknown;
+  readonly params: unknown;
+}
+
 export interface MergesContexts {
   /** `live` is the scope of the actor, if the step has one. */
-  merge(context: object, change: object | null | undefined, live?: AnyActorScope): object;
+  merge(context: object, change: object | null | undefined, live?: AnyActorScope, source?: AssignSource): object;
 }
 
 /** After this many changes of the context's shape, no further merge functions are generated. */

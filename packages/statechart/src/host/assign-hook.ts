@@ -1,4 +1,5 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import type { AssignSource } from '../compile/contexts.ts';
 import { SynodError } from '../errors.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
@@ -6,6 +7,7 @@ import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
 import { checkComputed } from './missing-fields.ts';
+import { createPlaceholder } from './placeholder.ts';
 import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
 
@@ -17,11 +19,16 @@ const keeperOf = (scope: AnyActorScope | undefined): ContextKeeper | undefined =
 const actorOf = (scope: AnyActorScope | undefined) => scope?.self as unknown as InternalActor;
 
 /** Makes the context of a compiled `assign`. Unlike the faster `ContextMerger`, it keeps fields with symbol keys. */
-export function mergeContext(before: object, change: object | null | undefined, scope?: AnyActorScope): object {
+export function mergeContext(
+  before: object,
+  change: object | null | undefined,
+  scope?: AnyActorScope,
+  source?: AssignSource,
+): object {
   const keeper = keeperOf(scope);
   keeper?.stopTracking(actorOf(scope));
   const context = Object.assign({}, before, unlessPromise(change, scope?.system, 'An assign'));
-  if (keeper) checkComputed(actorOf(scope).logic as AnyStateMachine, before, change);
+  if (keeper && source) checkAssign(scope as AnyActorScope, source, before, change);
   keeper?.assigned(actorOf(scope), before, context, change);
   return context;
 }
@@ -73,7 +80,7 @@ function hookAction(given: unknown): void {
     }
     const actor = actorOf(scope);
     if (collect) {
-      const result = resolveEnqueuing(collect, resolveWith, snapshot.machine.id, scope.system);
+      const result = resolveEnqueuing(collect, resolveWith, snapshot.machine, scope.system);
       keeper.noteRead(actor);
       return result;
     }
@@ -82,13 +89,23 @@ function hookAction(given: unknown): void {
       change = unlessPromise(changeOf(assignment as AppFunction | Fields, given), scope.system, 'An assign');
       // XState's own copy of the context is no use of its fields.
       keeper.stopTracking(actor);
-      checkComputed(snapshot.machine, snapshot.context, change);
+      checkAssign(scope, { assignment, event: Object(args).event, params }, snapshot.context, change);
       return change;
     };
     const result = resolveWith({ assignment: compute });
     keeper.assigned(actor, snapshot.context, result[0].context, change);
     return result;
   };
+}
+
+function checkAssign({ self, system }: AnyActorScope, source: AssignSource, before: object, change: unknown): void {
+  const { assignment, event, params } = source;
+  checkComputed(Object(self).logic, before, change, (context) =>
+    changeOf(assignment as AppFunction | Fields, [
+      { context, event, self, system, spawn: createPlaceholder() },
+      params,
+    ]),
+  );
 }
 
 function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): object | undefined {
@@ -105,19 +122,22 @@ function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): o
 function resolveEnqueuing(
   collect: AppFunction,
   resolve: (options: object) => Resolution,
-  machine: string,
+  machine: AnyStateMachine,
   system: unknown,
 ): Resolution {
   let returned: unknown;
   const result = resolve({
     collect: (args: { check: AppFunction }, params: unknown) => {
-      const check = (guard: unknown) => checkGuard(args.check, guard);
+      const check = (guard: unknown) => checkGuard(machine, args.check, guard);
       returned = unlessPromise(collect({ ...args, check }, params), system, 'The function of enqueueActions');
     },
   });
   const enqueued = result[2] ?? [];
   if (returned && isReturnedAction([returned].flat().filter((each) => !enqueued.includes(each))))
-    throw new SynodError('ACTION_RETURNED', describeReturnedAction('enqueueActions', machine, 'pass it to enqueue()'));
+    throw new SynodError(
+      'ACTION_RETURNED',
+      describeReturnedAction('enqueueActions', machine.id, 'pass it to enqueue()'),
+    );
   enqueued.forEach(hookAction);
   return result;
 }

@@ -10,14 +10,13 @@ const REPEATS = 32;
 /** Over a year, and no whole number of days, hours, minutes or seconds. */
 const TIME_STEP_MS = 34_567_890_123;
 const MAX_VARIED_READS = 200;
+const OTHER_VALUES = [undefined, true, false, 1_000, 'text'];
 
 export const repeated = (call: () => unknown, stepMs = TIME_STEP_MS): unknown[] =>
   Array.from({ length: REPEATS }, (_, at) => withWallClock(() => at * stepMs, call));
 
 interface Trials {
   readonly constants: ReadonlyMap<string, unknown>;
-  /** The top-level fields that each result has. */
-  readonly keys: readonly string[];
   /** Whether a read of the input has changed nothing, as in `input.plan === 'pro'`. Any field may depend on it. */
   readonly hasHiddenUse: boolean;
 }
@@ -29,7 +28,11 @@ const withoutPlaceholders = (context: unknown): unknown =>
   mapLeaves(context, (leaf) => (typeof leaf === 'function' ? null : leaf));
 
 function makeTrials(factory: ContextFactory): Trials {
-  const call = (onRead?: Parameters<typeof createPlaceholder>[0]) => contextFor(factory, createPlaceholder(onRead));
+  const call = (onRead?: Parameters<typeof createPlaceholder>[0]) => {
+    // A field may also depend on `self` or on a child.
+    const any = createPlaceholder(onRead);
+    return contextFor(factory, any, any);
+  };
   const atStart = (onRead: (value: unknown, read: number) => unknown) =>
     withWallClock(
       () => 0,
@@ -41,11 +44,12 @@ function makeTrials(factory: ContextFactory): Trials {
     return value;
   });
   const byRead = Array.from({ length: Math.min(reads, MAX_VARIED_READS) }, (_, at) =>
-    [undefined, true, false, 1_000, 'text', [createPlaceholder()]].map((other) =>
+    [...OTHER_VALUES, [createPlaceholder()]].map((other) =>
       atStart((value, read) => (read === at + 1 ? other : value)),
     ),
   );
-  const all = [base, contextFor(factory, {}), ...repeated(call), ...byRead.flat()].filter(Boolean);
+  const byInput = [...OTHER_VALUES, {}].map((input) => contextFor(factory, input));
+  const all = [base, ...byInput, ...repeated(call), ...byRead.flat()].filter(Boolean);
   const fields = fieldPathsOf(base);
   const alike = repeated(call, 0).map(withoutPlaceholders);
   const steady = fields.filter((field) => agreeOn(field, alike));
@@ -55,7 +59,6 @@ function makeTrials(factory: ContextFactory): Trials {
   };
   return {
     constants: new Map(fields.filter((field) => agreeOn(field, all)).map((field) => [field, fieldAt(base, field)])),
-    keys: fields.filter((field) => all.every((each) => field in Object(each))),
     hasHiddenUse: reads > MAX_VARIED_READS || byRead.some(isIdle),
   };
 }
@@ -66,11 +69,6 @@ function trialsOf(factory: ContextFactory): Trials {
   const trials = known.get(factory) ?? makeTrials(factory);
   known.set(factory, trials);
   return trials;
-}
-
-export function isInEachContext(factory: ContextFactory, key: string): boolean {
-  const { keys, hasHiddenUse } = trialsOf(factory);
-  return !hasHiddenUse && keys.includes(key);
 }
 
 /**

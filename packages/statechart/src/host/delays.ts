@@ -29,6 +29,9 @@ interface Scheduler {
 export const implementationOf = ({ implementations }: AnyStateMachine, delay: unknown): unknown =>
   typeof delay === 'string' ? implementations.delays[delay] : delay;
 
+export const isSchedule = (machine: AnyStateMachine, delay: unknown): boolean =>
+  !!dueAtOf(implementationOf(machine, delay))?.isSchedule;
+
 export const delayLabelOf = ({ id }: AnyStateMachine, delay: unknown): string =>
   `${typeof delay === 'string' ? `The delay "${delay}"` : 'A delay'} of the machine "${id}"`;
 

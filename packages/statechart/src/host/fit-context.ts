@@ -4,8 +4,8 @@ import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { initialContextOf } from './initial-fields.ts';
-import { isMadeBySchema } from './input-fields.ts';
+import { type FormerFields, initialContextOf } from './initial-fields.ts';
+import { isStillMade } from './input-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
@@ -21,7 +21,7 @@ import { ERASED } from './storable.ts';
 export function fitContext(
   { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
   convert: (context: unknown) => unknown,
-  formerFields: readonly string[] | undefined,
+  formerFields: FormerFields,
 ): {
   readonly added: readonly string[];
   readonly notNumber?: string | undefined;
@@ -30,9 +30,9 @@ export function fitContext(
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
   const initial = initialContextOf(machine);
-  const former = comparablePaths(formerFields ?? [], initial.names);
+  const former = comparablePaths(formerFields.names ?? [], initial.names);
   const left = leftFieldsIn(snapshot.context, former, initial.whole).filter(
-    (field) => !isMadeBySchema(machine, field, snapshot.context),
+    (field) => !isStillMade(machine, field, snapshot.context, formerFields),
   );
   // A migration may change the context in place.
   const original = left.length > 0 ? copyOfInitial(snapshot.context) : undefined;
@@ -57,7 +57,7 @@ export function fitContext(
       stored: original,
       migrations,
       left,
-      ...gainedFieldsIn(context, formerFields ?? [], initial.names),
+      ...gainedFieldsIn(context, formerFields.names ?? [], initial.names),
     });
   snapshot.context = withInitialValues(machine, context, values) as SnapshotRecord['context'];
   return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };

@@ -2,7 +2,6 @@
 
 import { isDate } from '../dates.ts';
 import { isMap } from '../realms.ts';
-import { isActor } from './storable.ts';
 
 type Numbers = ReadonlyMap<string, number>;
 
@@ -11,7 +10,7 @@ export function numbersIn(context: object): Numbers {
   const numbers = new Map<string, number>();
   const seen = new Set<unknown>();
   const visit = (owner: object, prefix: string): void => {
-    if (seen.has(owner) || ArrayBuffer.isView(owner) || isActor(owner)) return;
+    if (seen.has(owner) || ArrayBuffer.isView(owner)) return;
     seen.add(owner);
     for (const [key, value] of isMap(owner) ? owner : Object.entries(owner)) {
       const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');

@@ -1,6 +1,6 @@
 import type { EventObject } from 'xstate';
 import { dueAtOf } from '../deadline.ts';
-import { implementationOf } from './delays.ts';
+import { implementationOf, isSchedule } from './delays.ts';
 import { handlesEvent } from './fit-names.ts';
 import {
   isSelfOrSubstateOf,
@@ -44,7 +44,10 @@ export function migrateTimers(
     for (const delay of after) if (delays.at(-1)?.eventType !== delay.eventType) delays.push(delay);
   const matchOf = (id: string | undefined) =>
     id?.startsWith(AFTER_TIMER_PREFIX) ? match(fitting, delays, id) : undefined;
-  const present = (fitting.snapshot.ended ?? []).map((id) => matchOf(id)?.delay);
+  // A schedule never ends, also if it replaces a timer that has fired.
+  const present = (fitting.snapshot.ended ?? [])
+    .map((id) => matchOf(id)?.delay)
+    .filter((ended) => ended && !isSchedule(fitting.machine, ended.delay));
   const matches = stored.map(({ id }) => matchOf(id));
   // A timer cannot move to a state that has its own timer for it.
   const own = matches.flatMap((found) => (found && !found.isMoved ? found.delay : []));

@@ -41,8 +41,8 @@ interface InitialContext {
   /** It also has the fields that come from the input with a spread, as far as `inputSchema` shows them. */
   readonly whole: unknown;
   readonly names: readonly string[];
-  /** The top-level fields of `context`. */
-  readonly keys: readonly string[];
+  /** The top-level fields of the input that a function reads by their names. */
+  readonly reads: readonly string[];
   readonly inputSchema?: unknown;
   /** The fields that `inputSchema` looks for, if the context is a function. */
   readonly inputKeys: readonly string[];
@@ -50,7 +50,7 @@ interface InitialContext {
 
 const known = new WeakMap<object, InitialContext>();
 const NONE: readonly string[] = [];
-const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE, keys: NONE, inputKeys: NONE };
+const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE, reads: NONE, inputKeys: NONE };
 
 /**
  * A function gets a placeholder as its input, and has no fields if it throws on that. A real creation would not do,
@@ -62,13 +62,24 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
   let initial = known.get(given);
   if (!initial || initial.inputSchema !== inputSchema) {
     const isFunction = typeof given === 'function';
-    const context = isFunction ? contextFor(given, createPlaceholder()) : given;
+    const reads = new Set<string>();
+    const get = (any: object, key: string | symbol): unknown => {
+      if (typeof key === 'string') reads.add(key);
+      return Reflect.get(any, key);
+    };
+    const context = isFunction ? contextFor(given, new Proxy(Object(createPlaceholder()), { get })) : given;
     const input = isFunction && placeholderOfSchema(inputSchema);
     const whole = (isFunction && input && contextFor(given, input)) || context;
     const own = fieldPathsOf(context);
     const spread = fieldPathsOf(whole).flatMap((path) => (own.includes(path) ? [] : SPREAD + path));
-    const keys = Object.keys(context ?? {});
-    initial = { context, whole, names: [...own, ...spread], keys, inputSchema, inputKeys: Object.keys(input || {}) };
+    initial = {
+      context,
+      whole,
+      names: [...own, ...spread],
+      reads: [...reads],
+      inputSchema,
+      inputKeys: Object.keys(input || {}),
+    };
     known.set(given, initial);
   }
   return initial;
@@ -81,8 +92,14 @@ export const initialFieldPathsOf = (machine: AnyStateMachine): string[] => initi
 /** The key in `initialFields` for the child with the logic `src` of the actor with the key `parent`. */
 export const logicKeyOf = (parent: string, src: string): string => `${parent}/${src}`;
 
-/** The initial fields that a record has for the actor at `path`. Records before 0.9.0 have none. */
-export function storedFieldNamesAt(record: ActorRecord, path: ActorIdPath): readonly string[] | undefined {
+/** What a record says of the machine that has stored one of its actors. */
+export interface FormerFields {
+  /** Its initial fields. Records before 0.9.0 have none. */
+  readonly names: readonly string[] | undefined;
+  readonly reads: readonly string[];
+}
+
+export function formerFieldsAt(record: ActorRecord, path: ActorIdPath): FormerFields {
   let snapshot: SnapshotRecord | undefined = record.snapshot;
   let key = '';
   for (const id of path) {
@@ -90,7 +107,10 @@ export function storedFieldNamesAt(record: ActorRecord, path: ActorIdPath): read
     key = logicKeyOf(key, child?.src ?? '');
     snapshot = child?.snapshot;
   }
-  return record.initialFields?.[key] ?? (Object.keys(snapshot?.context ?? {}).length > 0 ? undefined : NONE);
+  return {
+    names: record.initialFields?.[key] ?? (Object.keys(snapshot?.context ?? {}).length > 0 ? undefined : NONE),
+    reads: record.inputReads?.[key] ?? NONE,
+  };
 }
 
 /** Whether the initial fields that a record has `stored`, if any, differ from those of a machine. */

@@ -1,9 +1,9 @@
 import type { AnyStateMachine } from 'xstate';
 import { constantsAmong, repeated } from './constant-fields.ts';
 import { isSame, without } from './context-parts.ts';
-import { fieldAt, initialContextOf } from './initial-fields.ts';
+import { type FormerFields, fieldAt, initialContextOf } from './initial-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
-import { resultOf } from './schema-result.ts';
+import { pathsOf, resultOf } from './schema-result.ts';
 import type { Fields } from './storable.ts';
 
 // Tells what a function as `context` makes of a field of the input that an older entity was created without.
@@ -39,12 +39,20 @@ function withoutInputField(factory: ContextFactory, key: string): ContextFactory
   return lacking;
 }
 
-/** The constant default of a field that only copies the input's field of its name, which the `stored` context lacks. */
-export function inputDefaultOf(machine: AnyStateMachine, field: string, stored: unknown): unknown {
+/**
+ * The constant default of a field that only copies the input's field of its name.
+ * That field must be new too: the `stored` context lacks it, and it is not among the `formerReads`.
+ */
+export function inputDefaultOf(
+  machine: AnyStateMachine,
+  field: string,
+  stored: unknown,
+  formerReads: readonly string[],
+): unknown {
   const factory = machine.config.context as ContextFactory;
   const [outer = '', ...inner] = field.split('.');
   const key = inner.at(-1) ?? outer;
-  const isOwnCopy = !(key in Object(stored)) && isCopy(factory, field, key);
+  const isOwnCopy = !(key in Object(stored)) && !formerReads.includes(key) && isCopy(factory, field, key);
   if (!isOwnCopy && !(inner.length > 0 && isCopy(factory, outer, outer))) return undefined;
   const ofSchema = () => fieldAt(parsedAsInput(machine, stored), isOwnCopy ? key : field);
   const value = ofSchema();
@@ -52,11 +60,23 @@ export function inputDefaultOf(machine: AnyStateMachine, field: string, stored: 
   return isOwnCopy ? constantsAmong([field], withoutInputField(factory, key), stored).get(field) : undefined;
 }
 
-/** Whether new contexts still have a field that the input has lost, because its schema makes it from another. */
-export function isMadeBySchema(machine: AnyStateMachine, field: string, stored: unknown): boolean {
-  return initialContextOf(machine).inputKeys.some((key) => {
+/**
+ * Whether new contexts still have a field that the machine no longer names. Without a schema, a spread may copy what
+ * the former function read. A schema may make it from another field.
+ */
+export function isStillMade(machine: AnyStateMachine, field: string, stored: unknown, former: FormerFields): boolean {
+  const { inputKeys } = initialContextOf(machine);
+  const factory = machine.config.context as ContextFactory;
+  if (inputKeys.length === 0) return former.reads.includes(field) && isCopy(factory, field, field);
+  return inputKeys.some((key) => {
     const input =
       !(key in Object(stored)) && parsedAsInput(machine, { ...Object(stored), [key]: fieldAt(stored, field) });
-    return input && fieldAt(contextFor(machine.config.context as ContextFactory, input), field) !== undefined;
+    return input && fieldAt(contextFor(factory, input), field) !== undefined;
   });
+}
+
+/** Whether `schemas.input` refuses the lack of a field in a context. */
+export function isRequiredInput(machine: AnyStateMachine, field: string, context: object): boolean {
+  const validate = () => Object(initialContextOf(machine).inputSchema)['~standard'].validate(without(context, []));
+  return pathsOf(resultOf(validate)).some((path) => path.map(String).join('.') === field);
 }

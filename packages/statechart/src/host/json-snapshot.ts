@@ -39,6 +39,7 @@ export function toPersistedSnapshot(name: string, { record, dropped, work }: Sna
     fired,
     schedules,
     initialFields,
+    inputReads: record.inputReads,
     unnamed: unnamed || undefined,
     dropped: dropped?.length ? dropped : undefined,
     work,
@@ -159,6 +160,7 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
     fired,
     schedules,
     initialFields,
+    inputReads: content.inputReads,
   };
   return { record: record as ActorRecord, dropped, work: work as Work };
 }

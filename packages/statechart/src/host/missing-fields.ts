@@ -1,26 +1,51 @@
 import type { AnyStateMachine } from 'xstate';
-import { SynodError } from '../errors.ts';
-import { isInEachContext } from './constant-fields.ts';
-import { numbersIn } from './fit-numbers.ts';
-import { initialContextOf } from './initial-fields.ts';
-import type { ContextFactory } from './placeholder.ts';
+import { isDate } from '../dates.ts';
+import { SynodError, unlessThrown } from '../errors.ts';
+import { isMap } from '../realms.ts';
+import { without } from './context-parts.ts';
+import { hasFieldAt, initialContextOf, isSpreadName, pathOfName } from './initial-fields.ts';
+import { isRequiredInput } from './input-fields.ts';
+import { withInitialValues } from './new-fields.ts';
+import { createPlaceholder } from './placeholder.ts';
+import { isActor } from './storable.ts';
 
-// A restore cannot fill in each new field. The machine may expect that, but not if it then computes NaN.
+// A restore cannot fill in each new field. The machine may expect that, but not if it then computes NaN from it.
 
-const countNaN = (values: object): number => [...numbersIn(values).values()].filter(Number.isNaN).length;
+/** Counts each NaN and each invalid date in a value. */
+function countNaN(value: unknown, seen = new Set<object>()): number {
+  if (typeof value !== 'object' || value === null) return Number(Number.isNaN(value));
+  if (isDate(value)) return Number(Number.isNaN(+value));
+  if (seen.has(value) || ArrayBuffer.isView(value) || isActor(value)) return 0;
+  seen.add(value);
+  let count = 0;
+  for (const part of isMap(value) ? value.values() : Object.values(value)) count += countNaN(part, seen);
+  return count;
+}
 
-/** @throws SynodError `VALUE_NOT_A_NUMBER` if `change` adds NaN to a context that lacks a field of each new one. */
-export function checkComputed(machine: AnyStateMachine, before: object, change: object | null | undefined): void {
-  const factory = machine.config.context;
-  if (typeof factory !== 'function' || !change) return;
-  const { keys } = initialContextOf(machine);
-  const isMissing = (key: string) => !(key in before);
-  if (!keys.some(isMissing)) return;
-  if (countNaN(change) <= countNaN(Object.keys(change).map((key) => Reflect.get(before, key)))) return;
-  const missing = keys.find((key) => isMissing(key) && isInEachContext(factory as ContextFactory, key));
-  if (missing !== undefined)
+/**
+ * Checks the `change` of an `assign`. `computeWith` repeats that with another context, to see where a NaN comes from.
+ * @throws SynodError `VALUE_NOT_A_NUMBER` if it comes from an initial field that the context lacks.
+ */
+export function checkComputed(
+  machine: AnyStateMachine,
+  context: object,
+  change: unknown,
+  computeWith: (context: unknown) => unknown,
+): void {
+  if (typeof machine.config.context !== 'function') return;
+  const lacking = initialContextOf(machine).names.filter((name) => hasFieldAt(context, pathOfName(name)) === false);
+  if (lacking.length === 0) return;
+  const old = Object.keys(Object(change)).map((key) => Reflect.get(context, key));
+  const count = countNaN(change);
+  if (count === 0 || count <= countNaN(old)) return;
+  const missing = lacking
+    .filter((name) => !isSpreadName(name) || isRequiredInput(machine, pathOfName(name), context))
+    .map(pathOfName);
+  const values = new Map(missing.map((field) => [field, createPlaceholder()]));
+  const whole = () => countNaN(computeWith(withInitialValues(machine, without(context, []), values)));
+  if (missing.length > 0 && (unlessThrown(whole) ?? count) < count)
     throw new SynodError(
       'VALUE_NOT_A_NUMBER',
-      `An assign of the machine "${machine.id}" gives NaN or an invalid date, and the stored context lacks the field "${missing}"; set that field in "context" of a migration.`,
+      `An assign of the machine "${machine.id}" gives NaN or an invalid date, because the stored context lacks ${missing.map((field) => `"${field}"`).join(' or ')}; set that in "context" of a migration.`,
     );
 }

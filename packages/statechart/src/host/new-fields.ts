@@ -2,7 +2,14 @@ import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
 import { constantsAmong } from './constant-fields.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { fieldAt, hasFieldAt, initialContextOf, isSpreadName, pathOfName } from './initial-fields.ts';
+import {
+  type FormerFields,
+  fieldAt,
+  hasFieldAt,
+  initialContextOf,
+  isSpreadName,
+  pathOfName,
+} from './initial-fields.ts';
 import { inputDefaultOf } from './input-fields.ts';
 import type { ContextFactory } from './placeholder.ts';
 
@@ -15,7 +22,7 @@ import type { ContextFactory } from './placeholder.ts';
 export function newFieldsOf(
   machine: AnyStateMachine,
   context: unknown,
-  former: readonly string[] | undefined,
+  { names: former, reads }: FormerFields,
 ): Map<string, unknown> {
   const initial = initialContextOf(machine);
   const isFunction = typeof machine.config.context === 'function';
@@ -27,7 +34,7 @@ export function newFieldsOf(
     return new Map(lacking.map((name) => [name, fieldAt(initial.context, name)]));
   const values = constantsAmong(lacking, machine.config.context as ContextFactory, context);
   for (const field of lacking.map(pathOfName)) {
-    const value = values.has(field) ? undefined : inputDefaultOf(machine, field, context);
+    const value = values.has(field) ? undefined : inputDefaultOf(machine, field, context, reads);
     if (value !== undefined) values.set(field, value);
   }
   return values;

@@ -31,9 +31,8 @@ export function createPlaceholder(onRead = (value: unknown, _read: number) => va
   return placeholder;
 }
 
-/** Undefined if the function throws. */
-export function contextFor(factory: ContextFactory, input: unknown): unknown {
-  const any = createPlaceholder();
+/** `any` stands for `self` and `spawn`. Undefined if the function throws. */
+export function contextFor(factory: ContextFactory, input: unknown, any = createPlaceholder()): unknown {
   const context = unlessThrown(() => factory({ input, self: any, spawn: any }));
   return isPromise(context) ? void context.catch(() => {}) : context;
 }

@@ -23,6 +23,8 @@ export interface ActorRecord {
   readonly schedules?: readonly ScheduleRecord[];
   /** The paths of each machine's initial fields: the root's under '', and a child's under its `logicKeyOf`. */
   readonly initialFields?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** Under the same keys, the fields of the input that a function as `context` reads. */
+  readonly inputReads?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Added by the owner of a sleeping entity. The next record has those timers itself. */
   readonly gained?: GainedTimers | undefined;
   /** How many children without an id were spawned so far. */

@@ -18,7 +18,7 @@ import {
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
-import { hasOtherFields, storedFieldNamesAt } from './initial-fields.ts';
+import { formerFieldsAt, hasOtherFields } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
   type ConvertedField,
@@ -266,13 +266,13 @@ class Restoration implements RestoreResult {
     const convert = this.#convert(snapshot, fitting.migrations, path, owner, name);
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
-    const formerFields = storedFieldNamesAt(this.#record, path.map(escapeId));
+    const formerFields = formerFieldsAt(this.#record, path.map(escapeId));
     const { added: addedFields, notNumber, renaming } = fitContext(fitting, convert, formerFields);
     // A view may show a finished root, but nothing reads a finished child.
     const isRead = path.length === 0 || snapshot.status === 'active';
     if (renaming && isRead) this.#unconverted ??= `in ${name}, ${renaming}`;
     this.#addFields(addedFields);
-    this.#hasOtherFields ||= hasOtherFields(formerFields, fitting.machine);
+    this.#hasOtherFields ||= hasOtherFields(formerFields.names, fitting.machine);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));

@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { handlesEvent } from './fit-names.ts';
-import { initialFieldNamesOf, logicKeyOf } from './initial-fields.ts';
+import { initialContextOf, logicKeyOf } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
 import {
@@ -79,6 +79,7 @@ class Saving {
   readonly #places = new Map<InternalActor, SaveLocation>();
   readonly #encoder: StorageEncoder;
   #initialFields: Record<string, readonly string[]> | undefined;
+  #inputReads: Record<string, readonly string[]> | undefined;
 
   constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[], options?: EncoderOptions) {
     this.#name = name;
@@ -103,6 +104,7 @@ class Saving {
       .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
     if (this.#initialFields) Object.assign(record, { initialFields: this.#initialFields });
+    if (this.#inputReads) Object.assign(record, { inputReads: this.#inputReads });
     if (fired) Object.assign(record, { fired });
     if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
     const traits = this.#encoder.traitsOf(record);
@@ -125,7 +127,8 @@ class Saving {
     this.#places.set(actor, place);
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
-    const fields = initialFieldNamesOf(snapshot.machine);
+    const { names: fields, reads } = initialContextOf(snapshot.machine);
+    if (reads.length > 0) this.#inputReads = { ...this.#inputReads, [logicKey]: reads };
     if (fields.length > 0 || typeof snapshot.machine.config.context === 'function')
       this.#initialFields = { ...this.#initialFields, [logicKey]: fields };
     for (const key of Object.keys(snapshot.children))

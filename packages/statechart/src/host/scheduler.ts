@@ -1,6 +1,6 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { type DueAt, dueAtOf } from '../deadline.ts';
-import { delayLabelOf, implementationOf, LONG_AGO_MS, type Timing, timingOf } from './delays.ts';
+import { delayLabelOf, implementationOf, isSchedule, LONG_AGO_MS, type Timing, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import type { FiredTimes, TimerRecord } from './record.ts';
 import { SchedulePositions } from './schedule-positions.ts';
@@ -207,11 +207,11 @@ export class UndoableScheduler {
 
   /** Starts the schedule of an `after` again, if its state has stayed active in the step of its `event`. */
   repeatSchedule(timer: HostedTimer, event: EventObject): void {
-    const { source, id = '', isDeadline, time } = timer;
+    const { source, id = '' } = timer;
     const snapshot = source._snapshot;
-    if (!isDeadline || time !== undefined || !isMachineSnapshot(snapshot) || this.#armed.has(keyOf(source, id))) return;
+    if (!isMachineSnapshot(snapshot) || this.#armed.has(keyOf(source, id))) return;
     const own = snapshot._nodes.flatMap(({ after }) => after).find(({ eventType }) => eventType === id);
-    if (!own || snapshot.status !== 'active') return;
+    if (!own || snapshot.status !== 'active' || !isSchedule(snapshot.machine, own.delay)) return;
     const args = { context: snapshot.context, event, self: source, system: source.system };
     this.set(source, source, timer.event, this.timingOf(snapshot.machine, own.delay, [args]) as Timing, id);
   }

@@ -58,8 +58,11 @@ function withChecked<T>(all: readonly GuardSlot[], step: () => T): T {
 export const withCheckedGuards = <T>(machine: AnyStateMachine, step: () => T): T => withChecked(slotsOf(machine), step);
 
 /** Evaluates a guard with the `check` of `enqueueActions`. */
-export const checkGuard = (check: Guard, guard: unknown): unknown =>
-  withChecked(slotsIn(Object(guard).guards ?? []), () => synchronous(check(guard), 'A guard'));
+export function checkGuard(machine: AnyStateMachine, check: Guard, guard: unknown): unknown {
+  const isPlain = typeof guard === 'function' && !('check' in guard);
+  const slots = isPlain ? [] : [...slotsOf(machine), ...slotsIn(Object(guard).guards ?? [])];
+  return withChecked(slots, () => synchronous(check(guard), 'A guard'));
+}
 
 const hooked = new WeakSet<AnyStateMachine>();
 
