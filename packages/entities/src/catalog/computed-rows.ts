@@ -51,6 +51,14 @@ export async function computedRowsOf(
 const unlimitedFieldsOf = (settings: EntitySettings, actor: ActorRecord, onOmit: OnOmit = () => {}) =>
   storedFieldsOf(callFields(settings, actor), onOmit, Infinity);
 
+/** The fields that this instance would store for a row. Undefined if it cannot tell. */
+export function computedFieldsOf(settings: EntitySettings, row: EntityRow): EntityFields | undefined {
+  const state = stateIfReadable(row);
+  if (!state?.actor || !settings.fields) return undefined;
+  const { actor, mismatch } = viewOf(settings, idOfRow(row.id), state.actor, state.dropped);
+  return mismatch === undefined ? unlessThrown(() => unlimitedFieldsOf(settings, actor)) : undefined;
+}
+
 function withConfirmedFields(settings: EntitySettings, row: EntitySummary, actor: ActorRecord): EntitySummary {
   if (!row.details) return row;
   const computed = unlessThrown(() => unlimitedFieldsOf(settings, actor));

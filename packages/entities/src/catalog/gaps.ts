@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
+import type { RowShape } from '../changes/shapes.ts';
 import { needsDetails, predicateOf } from '../contract/filter.ts';
 import type { EntitySummary, RowFilter } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
@@ -13,7 +14,7 @@ import { type ComputedRow, computedRowsOf } from './computed-rows.ts';
 import { FieldSample } from './field-sample.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LaterVersions } from './later-versions.ts';
-import { OutdatedRows } from './outdated-rows.ts';
+import { endOfRest, OutdatedRows } from './outdated-rows.ts';
 import { correctedRow, type Rollback } from './rollback.ts';
 import { checkFieldsExist, hasField, isMissingField, SAMPLE_ROWS, searchPages } from './rows.ts';
 import type { Columns } from './state-map.ts';
@@ -23,7 +24,7 @@ import { tokenSumOf } from './stranded-record.ts';
 // A gap is a row whose stored columns cannot decide a query: it lacks a field, or they are outdated under this version.
 // A query loads these rows, and computes their columns. If that is impossible, it fails.
 
-/** A look for rows that lack a column may read the whole table. If it finds none, that holds for this many ms. */
+/** A look for rows that lack a column may read the whole table. If it finds none, it is kept for this many ms. */
 const RECHECK_MS = 60_000;
 
 /** A served list computes at most this many rows, since each request of each user would do so. */
@@ -60,6 +61,11 @@ interface CleanLook {
 
 const needsTimes = ({ updatedBefore, updatedAfter, enteredBefore }: RowFilter): boolean =>
   (updatedBefore ?? updatedAfter ?? enteredBefore) !== undefined;
+
+const lacksAnyOf =
+  (names: readonly string[]) =>
+  ({ version, fields }: RowShape): boolean =>
+    version === undefined || names.some((name) => !fields.includes(name));
 
 const incompleteError = (text: string, cause?: unknown) =>
   new SynodError('ENTITY_QUERY_INCOMPLETE', text, cause === undefined ? {} : { cause });
@@ -201,12 +207,12 @@ export class QueryGaps {
     const key = JSON.stringify([state, status, names]);
     const began = this.#settings.clock.now();
     const seal = this.#seal;
-    this.#looks.delete(key);
+    const wasClean = this.#looks.delete(key);
     let isFirst = true;
     for await (const page of searchPages(rows, { state, status, lacks: names })) {
       if (isFirst && page.length === 0) {
         // Without a row, nothing shows which fields the hosts store.
-        if ((await rows.list({ state, status, limit: 1 })).length > 0)
+        if (wasClean || (await rows.list({ state, status, limit: 1 })).length > 0)
           this.#looks.set(key, { names, began, at: this.#settings.clock.now(), seal });
         return;
       }
@@ -218,20 +224,26 @@ export class QueryGaps {
     }
   }
 
-  /** Another host may run code with fewer fields, so only the sole host and a served list rely on an earlier look. */
+  /**
+   * Another host may run code with fewer fields, so only the sole host relies on an earlier look. A served list does
+   * too, while the reports of changes confirm that look, or during its rest.
+   */
   #isClean({ use }: Search, { state, status }: RowFilter, names: readonly string[]): boolean {
     if (names.some((name) => this.#settings.omittedFields.has(name))) return false;
     for (const [key, look] of this.#looks) if (!this.#holds(look)) this.#looks.delete(key);
     const look = this.#looks.get(JSON.stringify([state, status, names]));
-    return !!look && (use === 'page' || names.length === 0 || (look.seal !== undefined && look.seal === this.#seal));
+    if (!look) return false;
+    if (names.length === 0 || (look.seal !== undefined && look.seal === this.#seal)) return true;
+    if (use !== 'page') return false;
+    const { shapes } = this.#rows;
+    return this.#settings.clock.now() < endOfRest(look.began, look.at)
+      ? !shapes.haveChanged(look.began, lacksAnyOf(names))
+      : !shapes.mayHaveChanged(look.began, lacksAnyOf(names));
   }
 
   #holds({ names, began, at }: CleanLook): boolean {
     if (this.#settings.clock.now() - at < RECHECK_MS) return true;
-    return !this.#rows.shapes.mayHaveChanged(
-      began,
-      ({ version, fields }) => version === undefined || names.some((name) => !fields.includes(name)),
-    );
+    return !this.#rows.shapes.mayHaveChanged(began, lacksAnyOf(names));
   }
 
   /** Changes whenever a shard moves. Undefined unless this instance is the only host. */

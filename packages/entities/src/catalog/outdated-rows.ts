@@ -13,6 +13,9 @@ const OVERLAP_MS = 30_000;
 const REST_FACTOR = 20;
 const MAX_REST_MS = 60_000;
 
+export const endOfRest = (began: number, ended: number): number =>
+  ended + Math.min(MAX_REST_MS, REST_FACTOR * (ended - began));
+
 /** A row whose stored fields `names` are not those that this version computes, or that `hasMoved` to other states. */
 interface Outdated {
   readonly names: readonly string[];
@@ -111,8 +114,7 @@ export class OutdatedRows {
         if (page.length === LOAD_PAGE) await new Promise<void>(internals.host.later);
       }
     }
-    const now = clock.now();
-    this.#latest = { ...start, restsUntil: now + Math.min(MAX_REST_MS, REST_FACTOR * (now - start.began)) };
+    this.#latest = { ...start, restsUntil: endOfRest(start.began, clock.now()) };
   }
 
   #note({ row, stored, hasUnknownStates = false }: ComputedRow): void {

@@ -3,7 +3,7 @@ import type { EntitySummary } from '../contract/store.ts';
 import type { EntityChange } from './log.ts';
 
 /** The version of a row, and the names of its fields. A row without details has neither. */
-interface RowShape {
+export interface RowShape {
   readonly version: number | undefined;
   readonly fields: readonly string[];
 }
@@ -34,8 +34,12 @@ export class ChangedShapes {
 
   /** Whether a row whose shape `matters` may have changed since a time of the system's clock. */
   mayHaveChanged(since: number, matters: (shape: RowShape) => boolean): boolean {
-    if (this.#gapAt >= since || this.#clock.now() - this.#roundAt > SILENCE_MS) return true;
-    return [...this.#shapes.values()].some((shape) => shape.at >= since && matters(shape));
+    return this.#clock.now() - this.#roundAt > SILENCE_MS || this.haveChanged(since, matters);
+  }
+
+  /** Whether a round since that time has reported such a change, or was incomplete. */
+  haveChanged(since: number, matters: (shape: RowShape) => boolean): boolean {
+    return this.#gapAt >= since || [...this.#shapes.values()].some((shape) => shape.at >= since && matters(shape));
   }
 
   #add({ details }: EntitySummary): void {

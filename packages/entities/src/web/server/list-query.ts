@@ -1,6 +1,9 @@
 import type { EntityListQuery } from '../../api/list-types.ts';
 import { predicateOfAny } from '../../catalog/any-of.ts';
+import { computedFieldsOf } from '../../catalog/computed-rows.ts';
 import { CONDITIONS, filtersOfQuery, orderOfQuery } from '../../catalog/conditions.ts';
+import { predicateOf } from '../../contract/filter.ts';
+import type { EntityFields, EntitySummary } from '../../contract/store.ts';
 import type { ListQuery } from './list-store.ts';
 import { HttpRefusal, invalidField } from './problems.ts';
 import { checkPayload } from './request.ts';
@@ -17,6 +20,10 @@ export interface ChosenList {
   /** The parameters before their check. */
   readonly sent: unknown;
 }
+
+/** Gives a row the `fields` that it lacks. */
+const filledWith = (row: EntitySummary, fields: EntityFields = {}): EntitySummary =>
+  row.details ? { ...row, details: { ...row.details, fields: { ...fields, ...row.details.fields } } } : row;
 
 /** Whether a JSON value is `part`, or contains it. */
 const has = (value: unknown, part: object): boolean =>
@@ -52,13 +59,27 @@ export async function queryOf(service: EntityService, list: ChosenList, caller: 
     throw appError(label, 'a condition is an array just as the page has sent it; check its values, and pass a copy.');
   const order = await callApp(label, () => orderOfQuery(query));
   const passes = predicateOfAny(filters);
-  const { version } = service.instance;
+  const { instance } = service;
+  // A query sees a row of another version with other states, or with another status.
+  const isOutdated = (row: EntitySummary) => row.details?.version !== instance.version;
+  // A field that a row lacks may have the wanted value.
+  const mayPass = filters.map((filter) => {
+    const passesFilter = predicateOf(filter);
+    return (row: EntitySummary) => passesFilter(filledWith(row, filter.where));
+  });
+  const mayMatch: ListQuery['mayMatch'] = (row) =>
+    !!row?.status && (isOutdated(row) || mayPass.some((each) => each(row)));
   return {
     label,
     query,
     order,
     key: JSON.stringify([filters, order]),
-    // A query sees a row of another version with other states, or with another status.
-    mayMatch: (row) => !!row?.status && (row.details?.version !== version || passes(row)),
+    mayMatch,
+    stillMatches(row) {
+      if (!mayMatch(row)) return false;
+      if (isOutdated(row) || passes(row)) return true;
+      const fields = computedFieldsOf(instance, row);
+      return !fields || passes(filledWith(row, fields));
+    },
   };
 }

@@ -182,7 +182,7 @@ export class ListReader {
     const { store, countStore = store, query, caller } = read;
     const stored = await (isShown ? store : countStore).load(id);
     if (stored?.snapshot.isTooNew) throw entityTooNewError(this.#service.instance);
-    if (!stored || !query.mayMatch(stored.row)) return undefined;
+    if (!stored || !query.stillMatches(stored.row)) return undefined;
     if (isUnmigrated(stored.snapshot)) {
       const label = entityLabel(this.#service.instance.name, id);
       throw appError(

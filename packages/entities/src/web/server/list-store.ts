@@ -19,6 +19,8 @@ export interface ListQuery {
   readonly key: string;
   /** False only if the query certainly does not select the row. */
   mayMatch(row: EntitySummary | undefined): boolean;
+  /** Like `mayMatch`, but it computes the fields that the row lacks. */
+  stillMatches(row: EntityRow): boolean;
 }
 
 /** The first entities of a query, whoever may see them. */
