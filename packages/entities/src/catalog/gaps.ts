@@ -122,7 +122,7 @@ export class QueryGaps {
   }
 
   /**
-   * Checks the spelling of fields. Returns false if no entity tells.
+   * Checks the spelling of fields. Returns false if no entity tells, or if a served list is to go on without one.
    * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`.
    */
   async prove(names: readonly string[], use: GapQuery['use']): Promise<boolean> {
@@ -134,13 +134,12 @@ export class QueryGaps {
     const sample = await this.#rows.stored.list({ limit: SAMPLE_ROWS });
     if (sample.length === 0) return false;
     if (unproven(sample).length === 0) return true;
-    const computed = await this.#computed(sample);
-    const unseen = unproven(computed.map(({ row }) => row));
+    const unseen = unproven((await this.#computed(sample)).map(({ row }) => row));
     try {
       if (unseen.length > 0) await checkFieldsExist(this.#rows.rows, unseen, 'order or condition');
     } catch (error) {
-      // Without a result of `fields`, the field may be new. The list then fails only for a row that it cannot judge.
-      if (use !== 'page' || !isMissingField(error) || computed.some(({ hasFields }) => hasFields)) throw error;
+      if (use !== 'page' || !isMissingField(error)) throw error;
+      this.#settings.warn(error.code, error.message);
       return false;
     }
     for (const name of unseen) this.#proven.add(name);

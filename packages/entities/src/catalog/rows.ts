@@ -112,7 +112,7 @@ export async function countUnknownRows(table: QueriedTable, filter: RowFilter): 
   return unknown;
 }
 
-/** Marks the query of a list in a page. It computes only so many rows. */
+/** Marks the query of a list in a page. It may use a field that no entity has yet, and computes only so many rows. */
 export const FOR_PAGE = Symbol.for('synod.listForPage');
 
 export const isMissingField = (error: unknown): error is SynodError =>

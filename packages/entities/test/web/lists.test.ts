@@ -97,14 +97,15 @@ describe('a list', () => {
     expect(failed.logs).toMatchObject([{ text: expect.stringContaining('The option "view"') }]);
   });
 
-  it.each([{ where: { team: 'a' } }, { where: { team: 'a' }, orderBy: 'createdAt' }, { orderBy: { field: 'team' } }])(
-    '%j fails if no entity has its field',
-    async (query) => {
-      const { get, logs } = await servedLists(4, { lists: { all: () => query } });
-      for (const _ of range(2)) expect(await get('ann', 'list=all')).toMatchObject({ status: 500 });
-      expect(logs.map(({ text }) => text)).toContainEqual(expect.stringContaining('"team", because no entity has'));
-    },
-  );
+  it.each([
+    [{ where: { team: 'a' } }, []],
+    [{ where: { team: 'a' }, orderBy: 'createdAt' }, []],
+    [{ orderBy: { field: 'team' }, descending: true }, [2, 0]],
+  ])('%j is served while no entity has its field', async (query, ids) => {
+    const { get, logs } = await servedLists(4, { lists: { all: () => query } });
+    for (const _ of range(2)) expect(await get('ann', 'list=all')).toMatchObject({ status: 200, ids });
+    expect(logs.map(({ text }) => text)).toContainEqual(expect.stringContaining('"team", because no entity has'));
+  });
 
   it('is empty while there is no entity to show the fields', async () => {
     const { get } = await servedLists(0);
