@@ -193,6 +193,50 @@ describe('a correct program passes', () => {
   });
 });
 
+describe('a spread of the input', () => {
+  const schema = v.object({ owner: v.string() });
+  const spread = (constants: object, input?: object) => chart((given) => ({ ...constants, ...given }), input);
+
+  it.each([
+    ['gains a schema', spread({}), spread({}, schema)],
+    ['gains a schema and a constant', spread({}), spread({ tries: 0 }, schema)],
+    ['loses its schema and gains a constant', spread({}, schema), spread({ tries: 0 })],
+  ])('that %s needs inputs, and passes with them', async (_, before, after) => {
+    expect(() => checkUpgrade(before, after, { version: 2 })).toThrow(
+      expect.objectContaining({ code: 'UPGRADE_UNCHECKED', message: expect.stringContaining('pass inputs') }),
+    );
+    expect(await verdicts(before, after, {}, { inputs: [{ owner: 'a' }] })).toEqual(PASSING);
+  });
+
+  it('that loses its schema fails for a renamed field', async () => {
+    const flagged = v.object({ owner: v.string(), hidden: v.boolean() });
+    const after = chart((input) => ({ ...input, isPrivate: false }));
+    const rows = (machine: AnyStateMachine) => [
+      { id: 1, snapshot: createActor(machine, { input: { owner: 'a', hidden: true } }).getPersistedSnapshot() },
+    ];
+    const check = (before: AnyStateMachine, input: object) =>
+      checkUpgrade(before, after, { version: 2, rows: rows(before), inputs: [input] });
+    await expect(check(spread({}, flagged), { owner: 'a' })).rejects.toThrow('hidden');
+    const old = { owner: 'a', hidden: true };
+    await expect(check(spread({ hidden: false }, flagged), old)).rejects.toThrow('"hidden" has gone');
+  });
+});
+
+describe('a context with the items of its input as keys', () => {
+  const votes = (input: Any) => ({ votes: Object.fromEntries(input.ids.map((id: string) => [id, null])) });
+
+  it('passes without inputs', async () => {
+    // The two functions get different generated ids.
+    const after = chart((...args) => ({ ...votes(...args), retries: 0 }));
+    expect(await verdicts(chart(votes), after, { ids: ['a'] })).toEqual(PASSING);
+  });
+
+  it('fails if a fixed key among them is renamed', () => {
+    const named = (key: string) => chart((input) => ({ votes: { ...votes(input).votes, [key]: 0 } }));
+    expect(() => checkUpgrade(named('no-one'), named('no-body'))).toThrow('"votes.no-one" has gone');
+  });
+});
+
 it('a schema that shows no fields needs inputs', async () => {
   const opaque = (field: string) => {
     const validate = (value: Any) =>

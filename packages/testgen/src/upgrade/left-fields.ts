@@ -67,13 +67,14 @@ export function leftFieldsOf(
     const filled = migrations.some(convertsContext)
       ? original
       : withDefaults(original, Object.fromEntries(Object.keys(former).map((field) => [field, null])));
-    const left = leftFieldsIn(filled, formerFields, sample);
+    const hasGone = (field: string) => !own.mayTakeOver(field, fieldsOf(before));
+    const left = leftFieldsIn(filled, formerFields, sample).filter(hasGone);
     const gained = gainedFieldsIn(unfilled, formerFields, own.samplePaths);
     const declared = own.declared.union(fieldsOf(before).declared);
     const renaming =
       describeRenaming({ stored: original, migrations, left, ...gained }) ??
       describeReachedRenaming(
-        changes.get(path.length > 0 ? `${actor?.src}` : ''),
+        changes.get(path.length > 0 ? `${actor?.src}` : '')?.filter(({ gone }) => hasGone(gone)),
         original,
         unfilled,
         migrations,

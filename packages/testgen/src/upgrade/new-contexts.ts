@@ -17,6 +17,8 @@ const DRAWS = 300;
 
 const UNKNOWN = 'a field that no machine names';
 
+const DATA = 'a value of the input';
+
 type Presence = 'always' | 'maybe undefined' | 'maybe missing';
 
 /** Copies a value, and changes each plain object in it. */
@@ -26,6 +28,17 @@ function withObjects(value: unknown, change: (fields: Fields) => Fields, ancesto
   if (Array.isArray(value)) return value.map(copy);
   if (!isPlainObject(value)) return value;
   return change(Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)])));
+}
+
+/** Copies an input, with `DATA` in place of each text. */
+const withDataAsTexts = (input: unknown): unknown =>
+  unlessThrown(() => JSON.parse(JSON.stringify(input, (_, value) => (typeof value === 'string' ? DATA : value))));
+
+/** Declares as records the objects that have `DATA` in a key. Their other keys are fields. */
+function recordPathsIn({ paths }: FieldIndex): string[] {
+  const owners = new Set([...paths].filter((path) => nameOf(path).includes(DATA)).map(ownerOf));
+  const fixed = [...paths].filter((path) => owners.has(ownerOf(path)) && !path.includes(DATA));
+  return [...[...owners].map((owner) => owner + EACH), ...fixed];
 }
 
 /** The contexts with which a machine begins, for given and generated inputs. */
@@ -44,6 +57,7 @@ export class NewContexts {
   /** Returns what a host passes to the machine for an input. Throws if the schema refuses it. */
   readonly inputFor: (input: unknown) => unknown;
   readonly #contextFor: (input: unknown) => unknown;
+  readonly #unparsedContextFor: (input: unknown) => unknown;
   readonly #inputs: readonly unknown[];
   readonly #withUnknown: FieldIndex;
   readonly #without = new Map<string, FieldIndex>();
@@ -61,14 +75,16 @@ export class NewContexts {
     this.#inputs = [...given, ...generated, ...drawn];
     this.hasSchema = isStandardSchema(schema) && this.#inputs.some((input) => unlessThrown(() => [parse(input)]));
     this.inputFor = (input) => (this.hasSchema ? parse(input) : input);
+    this.#unparsedContextFor = (input) => unlessRefused(() => subject.start(input))?.context;
     this.#contextFor = (input) =>
       unlessThrown(() => {
         const parsed = this.inputFor(input);
         // A child gets its input without the defaults of its schema.
-        return unlessRefused(() => subject.start(isChild ? input : parsed))?.context;
+        return this.#unparsedContextFor(isChild ? input : parsed);
       });
     const ofDrawn = drawn.map(this.#contextFor);
-    this.declared = declaredPathsOf(ofDrawn);
+    const records = recordPathsIn(new FieldIndex(this.#contextsFor([...given, ...generated].map(withDataAsTexts))));
+    this.declared = declaredPathsOf(ofDrawn, records).union(new Set(records));
     const ofSchema = new FieldIndex([], this.declared);
     this.fullInputs = drawn.filter((_, at) => {
       const { size } = ofSchema.paths;
@@ -99,6 +115,17 @@ export class NewContexts {
   /** Whether an object takes over any field of the input, as `{ ...input }` does. */
   isOpenAt(owner: string): boolean {
     return this.#withUnknown.paths.has(owner + UNKNOWN);
+  }
+
+  /** Whether a spread still takes a field that only the input gave to the `former` machine. The given inputs decide. */
+  mayTakeOver(path: string, former: NewContexts): boolean {
+    if (this.hasSchema || !this.isOpenAt(ownerOf(path))) return false;
+    if (this.real.length > 0 && !new FieldIndex(this.real).paths.has(path)) return false;
+    const without = ({ [nameOf(path)]: _, ...others }: Fields) => others;
+    const contexts = former.fullInputs.map((input) =>
+      unlessThrown(() => former.#unparsedContextFor(withObjects(former.inputFor(input), without))),
+    );
+    return contexts.some(isObject) && !new FieldIndex(contexts).paths.has(path);
   }
 
   /** Whether each object at its place has a field. Without a schema, the given inputs decide on its value. */

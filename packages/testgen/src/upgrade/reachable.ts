@@ -59,7 +59,9 @@ export function* reachable(
     const world = unlessRefused(take);
     if (world) search.reach(world.key, { world, isGenerated, parent, step }, costOf);
   };
-  const generatesInputs = !Array.isArray(options.inputs) && payloads.inputs.some((each) => each !== undefined);
+  // The lack of an input is generated too, if the context would take its fields.
+  const generatesInputs =
+    !Array.isArray(options.inputs) && (contexts.isOpenAt('') || payloads.inputs.some((each) => each !== undefined));
   for (const input of [...payloads.inputs, ...(options.inputs ? [] : contexts.fullInputs)])
     for (const parsed of unlessThrown(() => [contexts.inputFor(input)]) ?? [])
       add(() => subject.start(parsed), generatesInputs);

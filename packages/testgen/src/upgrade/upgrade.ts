@@ -174,6 +174,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       { details: { unreached } },
     );
   checkInputIsKnown(after, options);
+  if (unchecked.length > 0) checkInputIsKnown(before, options);
   const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
   return {
     snapshots,
