@@ -142,7 +142,8 @@ describe('while a host with the old fields runs', () => {
 
 it('a served list leaves out an entity that loses its field between the query and the load', async () => {
   const world = new TestInstances();
-  const claims = await world.open('a', machine, { fields: ({ context: { team } }) => (team ? { team } : {}) });
+  const fields: Fields = ({ context: { team } }) => (team ? { team } : {});
+  const claims = await world.open('a', machine, { fields });
   await create(world, claims, '1', 'a');
   const list = claims.list.bind(claims);
   vi.spyOn(claims, 'list').mockImplementation(async function* (query) {
