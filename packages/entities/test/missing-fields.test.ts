@@ -4,7 +4,7 @@ import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
 import * as v from 'valibot';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type AnyEventObject, type AnyStateMachine, assign, createMachine, setup } from 'xstate';
+import { type AnyEventObject, type AnyStateMachine, assign, createMachine, enqueueActions, setup } from 'xstate';
 import { entities } from '../src/index.ts';
 
 type Account = Record<string, number>;
@@ -20,6 +20,10 @@ const account = (more: (input: Account) => object): AnyStateMachine =>
       DRAFT: { actions: assign({ draft: Number.NaN }) },
       PARSE: { actions: assign(({ context }) => ({ cents: context.cents - (context.fee ?? 1), typed: Number('x') })) },
       TAX: { actions: assign({ cents: ({ context }) => context.cents * context.rates.vat }) },
+      QUEUE: {
+        actions: enqueueActions(({ context, enqueue }) => enqueue.assign({ cents: context.cents - context.fee })),
+      },
+      READ: { actions: assign({ share: ({ context }) => (context.fee ?? 0) / (context.fee ?? 0) }) },
       TOUCH: { actions: assign(({ context }) => ({ ...context })) },
     },
   } as never) as never;
@@ -78,7 +82,7 @@ function restarting(open: (system: System, machine: AnyStateMachine, versions?: 
 }
 
 describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field', (_, host) => {
-  test.each(['CHARGE', 'BILL'])('stores no NaN for %s, and goes on after a migration', async (type) => {
+  test.each(['CHARGE', 'BILL', 'QUEUE'])('stores no NaN for %s, and goes on after a migration', async (type) => {
     const open = host();
     await open(before);
     await expect((await open(after))({ type })).rejects.toThrow('lacks "fee"');
@@ -115,5 +119,6 @@ describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field'
     await send({ type: 'TOUCH' });
     expect(await send({ type: 'WAIVE' })).toEqual({ cents: 99, draft: Number.NaN });
     expect(await send({ type: 'PARSE' })).toEqual({ cents: 98, draft: Number.NaN, typed: Number.NaN });
+    expect(await send({ type: 'READ' })).toMatchObject({ share: Number.NaN });
   });
 });

@@ -6,7 +6,7 @@ import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
-import { checkComputed } from './missing-fields.ts';
+import { checkComputed, countNaN } from './missing-fields.ts';
 import { createPlaceholder } from './placeholder.ts';
 import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
@@ -82,6 +82,12 @@ function hookAction(given: unknown): void {
     if (collect) {
       const result = resolveEnqueuing(collect, resolveWith, snapshot.machine, scope.system);
       keeper.noteRead(actor);
+      const assigned = assignedBy(result);
+      // The check reads the context, which the keeper would take for a use by the machine.
+      if (countNaN(assigned) > 0)
+        checkComputed(snapshot.machine, snapshot.context, assigned, (context) =>
+          assignedBy(resolve(scope, snapshot, { ...args, context }, params, options, extra)),
+        );
       return result;
     }
     let change: object | undefined;
@@ -107,6 +113,10 @@ function checkAssign({ self, system }: AnyActorScope, source: AssignSource, befo
     ]),
   );
 }
+
+/** The values that `enqueueActions` has already computed for its `assign` actions. */
+const assignedBy = ([, , enqueued = []]: Resolution): object =>
+  Object.assign({}, ...enqueued.map((action) => Object(action).assignment));
 
 function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): object | undefined {
   if (typeof assignment === 'function') return assignment(...args) as object | undefined;

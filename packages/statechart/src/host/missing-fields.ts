@@ -6,13 +6,12 @@ import { without } from './context-parts.ts';
 import { hasFieldAt, initialContextOf, isSpreadName, pathOfName } from './initial-fields.ts';
 import { isRequiredInput } from './input-fields.ts';
 import { withInitialValues } from './new-fields.ts';
-import { createPlaceholder } from './placeholder.ts';
 import { isActor } from './storable.ts';
 
 // A restore cannot fill in each new field. The machine may expect that, but not if it then computes NaN from it.
 
 /** Counts each NaN and each invalid date in a value. */
-function countNaN(value: unknown, seen = new Set<object>()): number {
+export function countNaN(value: unknown, seen = new Set<object>()): number {
   if (typeof value !== 'object' || value === null) return Number(Number.isNaN(value));
   if (isDate(value)) return Number(Number.isNaN(+value));
   if (seen.has(value) || ArrayBuffer.isView(value) || isActor(value)) return 0;
@@ -41,7 +40,8 @@ export function checkComputed(
   const missing = lacking
     .filter((name) => !isSpreadName(name) || isRequiredInput(machine, pathOfName(name), context))
     .map(pathOfName);
-  const values = new Map(missing.map((field) => [field, createPlaceholder()]));
+  // Arithmetic takes null as 0, while `??` treats it like a missing field.
+  const values = new Map(missing.map((field) => [field, null]));
   const whole = () => countNaN(computeWith(withInitialValues(machine, without(context, []), values)));
   if (missing.length > 0 && (unlessThrown(whole) ?? count) < count)
     throw new SynodError(
