@@ -24,7 +24,11 @@ async function slowNode(more: Parameters<typeof startNode>[1] = {}) {
     proxy.hold();
     send();
     while (!isDone() && options.clock.now() < 40_000) {
-      await proxy.pass(25_000);
+      // The kernel may deliver late. Virtual time waits for it, or the link would seem dead.
+      const { bytes } = proxy;
+      const deadline = Date.now() + 1_000;
+      do await proxy.pass(25_000);
+      while (proxy.bytes === bytes && !isDone() && Date.now() < deadline);
       await options.clock.advance(200);
     }
     proxy.release();
