@@ -2,7 +2,7 @@ import type { AnyActorScope } from 'xstate';
 
 type Merge = (context: object, change: object | null | undefined) => object;
 
-/** What an `assign` has computed its change from, besides the context. */
+/** The assignment, event and parameters of an `assign`, so that a host can repeat it with another context. */
 export interface AssignSource {
   readonly assignment: unknown;
   readonly event: unknown;

@@ -92,7 +92,7 @@ export const initialFieldPathsOf = (machine: AnyStateMachine): string[] => initi
 /** The key in `initialFields` for the child with the logic `src` of the actor with the key `parent`. */
 export const logicKeyOf = (parent: string, src: string): string => `${parent}/${src}`;
 
-/** What a record says of the machine that has stored one of its actors. */
+/** The initial fields and the read input fields of the machine that has stored an actor. */
 export interface FormerFields {
   /** Its initial fields. Records before 0.9.0 have none. */
   readonly names: readonly string[] | undefined;

@@ -6,9 +6,9 @@ import { type ContextFactory, contextFor, createPlaceholder } from './placeholde
 import { pathsOf, resultOf } from './schema-result.ts';
 import type { Fields } from './storable.ts';
 
-// Tells what a function as `context` makes of a field of the input that an older entity was created without.
+// Compares a stored context with the input of a changed machine: its new defaults, and its required fields.
 
-/** What `schemas.input` makes of those fields of a context that it looks for. Undefined if it refuses them. */
+/** The output of `schemas.input` for a stored context as the input. Undefined if the schema refuses that. */
 function parsedAsInput(machine: AnyStateMachine, context: unknown): Fields | undefined {
   const { inputKeys, inputSchema } = initialContextOf(machine);
   const input = Object.fromEntries(Object.entries(Object(context)).filter(([key]) => inputKeys.includes(key)));
