@@ -4,29 +4,55 @@ import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
 import * as v from 'valibot';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type AnyEventObject, type AnyStateMachine, assign, createMachine, enqueueActions, setup } from 'xstate';
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromPromise,
+  setup,
+} from 'xstate';
 import { entities } from '../src/index.ts';
 
 type Account = Record<string, number>;
+type Args = { context: { cents: number; fee: number } };
 type Send = (event: AnyEventObject) => Promise<unknown>;
 
 const account = (more: (input: Account) => object): AnyStateMachine =>
-  createMachine({
-    context: ({ input }: { input: Account }) => ({ cents: input.cents, ...more(input) }),
-    on: {
-      CHARGE: { actions: assign({ cents: ({ context }) => context.cents - context.fee }) },
-      BILL: { actions: assign({ bills: ({ context }) => [{ cents: context.fee * 2 }] }) },
-      WAIVE: { actions: assign({ cents: ({ context }) => context.cents - (context.fee ?? 1) }) },
-      DRAFT: { actions: assign({ draft: Number.NaN }) },
-      PARSE: { actions: assign(({ context }) => ({ cents: context.cents - (context.fee ?? 1), typed: Number('x') })) },
-      TAX: { actions: assign({ cents: ({ context }) => context.cents * context.rates.vat }) },
-      QUEUE: {
-        actions: enqueueActions(({ context, enqueue }) => enqueue.assign({ cents: context.cents - context.fee })),
+  createMachine(
+    {
+      context: ({ input }: { input: Account }) => ({ cents: input.cents, ...more(input) }),
+      initial: 'open',
+      states: {
+        open: { on: { PAY: 'paying', TIP: 'tipping' } },
+        paying: { invoke: { src: 'bank', input: ({ context }: Args) => ({ cents: context.cents + context.fee }) } },
+        tipping: {
+          invoke: { src: 'bank', input: ({ context }: Args) => ({ fee: context.fee ?? 1, tip: Number('x') }) },
+        },
       },
-      READ: { actions: assign({ share: ({ context }) => (context.fee ?? 0) / (context.fee ?? 0) }) },
-      TOUCH: { actions: assign(({ context }) => ({ ...context })) },
-    },
-  } as never) as never;
+      on: {
+        SET: { actions: { type: 'set', params: ({ context }: Args) => ({ cents: context.cents - context.fee }) } },
+        TYPE: {
+          actions: { type: 'set', params: ({ context }: Args) => ({ fee: context.fee ?? 1, typed: Number('x') }) },
+        },
+        CHARGE: { actions: assign({ cents: ({ context }) => context.cents - context.fee }) },
+        BILL: { actions: assign({ bills: ({ context }) => [{ cents: context.fee * 2 }] }) },
+        WAIVE: { actions: assign({ cents: ({ context }) => context.cents - (context.fee ?? 1) }) },
+        DRAFT: { actions: assign({ draft: Number.NaN }) },
+        PARSE: {
+          actions: assign(({ context }) => ({ cents: context.cents - (context.fee ?? 1), typed: Number('x') })),
+        },
+        TAX: { actions: assign({ cents: ({ context }) => context.cents * context.rates.vat }) },
+        QUEUE: {
+          actions: enqueueActions(({ context, enqueue }) => enqueue.assign({ cents: context.cents - context.fee })),
+        },
+        READ: { actions: assign({ share: ({ context }) => (context.fee ?? 0) / (context.fee ?? 0) }) },
+        TOUCH: { actions: assign(({ context }) => ({ ...context })) },
+      },
+    } as never,
+    { actions: { set: assign((_, params) => params) }, actors: { bank: fromPromise(async () => {}) } },
+  ) as never;
 
 const before = account(() => ({}));
 const after = account((input) => ({ fee: Number(input.cents) / 10 }));
@@ -82,13 +108,16 @@ function restarting(open: (system: System, machine: AnyStateMachine, versions?: 
 }
 
 describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field', (_, host) => {
-  test.each(['CHARGE', 'BILL', 'QUEUE'])('stores no NaN for %s, and goes on after a migration', async (type) => {
-    const open = host();
-    await open(before);
-    await expect((await open(after))({ type })).rejects.toThrow('lacks "fee"');
-    const migrate = { 1: { context: (old: Account) => ({ ...old, fee: 5 }) } };
-    expect(await (await open(after, { version: 2, migrate }))({ type: 'CHARGE' })).toEqual({ cents: 95, fee: 5 });
-  });
+  test.each(['CHARGE', 'BILL', 'QUEUE', 'SET', 'PAY'])(
+    'stores no NaN for %s, and goes on after a migration',
+    async (type) => {
+      const open = host();
+      await open(before);
+      await expect((await open(after))({ type })).rejects.toThrow('lacks "fee"');
+      const migrate = { 1: { context: (old: Account) => ({ ...old, fee: 5 }) } };
+      expect(await (await open(after, { version: 2, migrate }))({ type: 'CHARGE' })).toEqual({ cents: 95, fee: 5 });
+    },
+  );
 
   test.each<[string, (input: Account) => object]>([
     ['a flag', (input) => (input.isGift ? { wrap: 1 } : {})],
@@ -101,6 +130,7 @@ describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field'
     ['rates.vat', 'TAX', account(() => ({ rates: {} })), account((input) => ({ rates: { vat: input.vat } }))],
     ['fee', 'CHARGE', before, account((input) => ({ fee: input.plan === 1 ? 0 : 5 }))],
     ['fee', 'CHARGE', spreading({}), spreading({ fee: v.number() })],
+    ['fee', 'CHARGE', before, account((input) => ({ fee: v.parse(v.number(), input.cents) / 10 }))],
   ])('stores no NaN from %s', async (field, type, old, machine) => {
     const open = host();
     await open(old);
@@ -120,5 +150,7 @@ describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field'
     expect(await send({ type: 'WAIVE' })).toEqual({ cents: 99, draft: Number.NaN });
     expect(await send({ type: 'PARSE' })).toEqual({ cents: 98, draft: Number.NaN, typed: Number.NaN });
     expect(await send({ type: 'READ' })).toMatchObject({ share: Number.NaN });
+    await send({ type: 'TIP' });
+    expect(await send({ type: 'TYPE' })).toMatchObject({ fee: 1, typed: Number.NaN });
   });
 });

@@ -14,9 +14,12 @@ type Upgrade = (
   after: AnyStateMachine,
   versions?: object,
   input?: Record<string, unknown>,
+  /** The input of an entity that `after` creates. */
+  other?: Record<string, unknown>,
 ) => Promise<unknown>;
 
 const NOTE = { owner: 'ann', hidden: true, author: { name: 'Ann' } };
+const OTHER = { owner: 'bob', coupon: 'X', author: {} };
 
 function systems() {
   const storage = createMemoryStorage();
@@ -27,7 +30,7 @@ function systems() {
   };
 }
 
-const asEntity: Upgrade = async (before, machine, versions, input = NOTE) => {
+const asEntity: Upgrade = async (before, machine, versions, input = NOTE, other = OTHER) => {
   const start = systems();
   const system = await start();
   const old = await entities({ system, name: 'note', machine: before, shards: 1 });
@@ -37,7 +40,7 @@ const asEntity: Upgrade = async (before, machine, versions, input = NOTE) => {
   const notes = await entities({ system: await start(), name: 'note', machine, ...versions });
   const { error } = (await notes.get('1').getSnapshot()) ?? {};
   if (error) throw new Error(error);
-  await notes.get('2').create({ owner: 'bob', coupon: 'X', author: {} });
+  await notes.get('2').create(other);
   return (await notes.get('1').send({ type: 'READ' })).context;
 };
 
@@ -92,6 +95,59 @@ describe.each([
     const before = note(({ input }: Given) => ({ name: Object(input.author).name, hidden: input.hidden }));
     const after = note(({ input }: Given) => ({ name: Object(input.author).name, isPrivate: input.isPrivate }));
     await expect(upgrade(before, after)).rejects.toThrow(RENAMED);
+  });
+
+  describe('whose function as context needs a real input', () => {
+    const PLANS: Record<string, { quota: number }> = { pro: { quota: 9 } };
+    const INPUT = { owner: 'ann', plan: 'pro', url: 'http://localhost/', meta: {}, hidden: true, isPrivate: true };
+    const quotaOf = (input: Given['input']) => Object(PLANS)[`${input.plan}`].quota;
+    const parsed = (field: string, input: unknown) =>
+      v.parse(v.object({ owner: v.string(), [field]: v.boolean() }), input);
+
+    test.each<[string, (field: string, input: Given['input']) => object]>([
+      ['a table', (field, input) => ({ plan: input.plan, quota: quotaOf(input), [field]: input[field] })],
+      ['a table by another name', (field, input) => ({ tier: input.plan, quota: quotaOf(input), [field]: false })],
+      ['a URL', (field, input) => ({ url: new URL(`${input.url}`).href, [field]: input[field] })],
+      ['a clone', (field, input) => ({ copy: structuredClone(input.meta), [field]: input[field] })],
+      [
+        'a spread',
+        (field, input) => ({ plan: input.plan, quota: quotaOf(input), [field]: true, ...Object(input.meta) }),
+      ],
+      ['a schema', parsed],
+    ])('waits for a renaming beside %s, until a migration sets the field', async (_, contextOf) => {
+      const before = note(({ input }: Given) => contextOf('hidden', input));
+      const after = note(({ input }: Given) => contextOf('isPrivate', input));
+      await expect(upgrade(before, after, {}, INPUT, INPUT)).rejects.toThrow(RENAMED);
+      const context = ({ hidden, ...rest }: typeof NOTE) => ({ ...rest, isPrivate: hidden });
+      expect(await upgrade(before, after, to2({ context }), INPUT, INPUT)).toHaveProperty('isPrivate');
+    });
+
+    test('goes on if its fields depend on the input, whichever actor came first', async () => {
+      const machine = note(({ input }: Given) => {
+        if (input.kind === 'card') return { kind: input.kind, last4: '1234' };
+        if (input.kind === 'bank') return { kind: input.kind, iban: 'DE00' };
+        throw new Error('unknown kind');
+      });
+      const card = { kind: 'card' };
+      const bank = { kind: 'bank' };
+      expect(await upgrade(machine, machine, {}, card, bank)).toEqual({ ...card, last4: '1234' });
+      expect(await upgrade(machine, machine, { version: 2 }, bank, card)).toEqual({ ...bank, iban: 'DE00' });
+    });
+
+    test('goes on if a spread now copies a field', async () => {
+      const before = note(({ input }: Given) => ({ plan: input.plan, owner: input.owner, quota: quotaOf(input) }));
+      const after = note(({ input }: Given) => ({ ...input, quota: quotaOf(input), tip: input.tip }));
+      expect(await upgrade(before, after, {}, INPUT, INPUT)).toEqual({ plan: 'pro', owner: 'ann', quota: 9 });
+    });
+
+    test('keeps its context from a function that changes its input', async () => {
+      const machine = note(({ input }: Given) => {
+        Object(input.tags).push('new');
+        return { tags: input.tags, plan: input.plan, quota: quotaOf(input) };
+      });
+      const input = () => ({ plan: 'pro', tags: [] });
+      expect(await upgrade(machine, machine, {}, input(), input())).toMatchObject({ tags: ['new'] });
+    });
   });
 
   test('waits if the entry of its version is missing before an empty one', async () => {
@@ -385,15 +441,18 @@ describe.each([
   });
 });
 
-test.each([{}, { version: 2 }, to2({})])(
-  'a view never gets the context of a renamed field, with %j',
-  async (versions) => {
+const dated = (at: Date) => ({ at: new Date(at).toISOString() });
+const strictlyDated = (at: Date) => ({ at: new Date(Date.prototype.getTime.call(at)) });
+
+test.each([dated, strictlyDated].flatMap((more) => [{}, { version: 2 }, to2({})].map((each) => [each, more] as const)))(
+  'a view never gets the context of a renamed field, with %j and %o',
+  async (versions, more) => {
     const machineWith = (field: string) =>
-      note(({ input }: Given) => ({ at: new Date(input.at as never).toISOString(), [field]: input[field] }));
+      note(({ input }: Given) => ({ ...more(input.at as never), [field]: input[field] }));
     const start = systems();
     const system = await start();
     const old = await entities({ system, name: 'note', machine: machineWith('hidden'), shards: 1 });
-    await old.get('1').create({ at: 0, hidden: true });
+    await old.get('1').create({ at: new Date(0), hidden: true });
     await system.shutdown();
     const notes = await entities({
       system: await start(),

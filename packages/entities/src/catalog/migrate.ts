@@ -1,12 +1,11 @@
 import { isSynodError } from '@synod/protocol';
-import { hasOtherFields } from '@synod/statechart/internal/host';
 import type { MigrateAllOptions, MigrationProgress } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntityRow, EntitySummary } from '../contract/store.ts';
 import { requestRecount } from '../requests/recount.ts';
 import { needsRefresh } from '../row/details.ts';
 import { type EntityState, isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
-import { silentView } from '../row/view.ts';
+import { hasFormerFields, silentView } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
@@ -64,7 +63,7 @@ export async function migrateEntities(
       if (result === 'failed' && state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
       return result;
     }
-    const hasOldFields = hasOtherFields(state.actor?.initialFields?.[''], settings.machine);
+    const hasOldFields = !!state.actor && hasFormerFields(settings.machine, state.actor);
     const isStale =
       hasOldFields || isParkedAsUnfit(state) || gainsWork(row, state) || needsRefresh(settings, table, row);
     const answer = isStale && (await askOwner(id));

@@ -2,7 +2,7 @@ import {
   type EventOutcome,
   hasFieldAt,
   hasOtherFields,
-  initialFieldPathsOf,
+  initialFieldNamesFor,
   pathOfName,
   StorageDecoder,
   withoutPaths,
@@ -35,9 +35,11 @@ const TOO_NEW = Symbol('too new');
 function isRenamed({ machine, version }: EntitySettings, stored: StoredSnapshot): boolean {
   const { initialFields, error, readable: [storedBy = version] = [] } = stored;
   // An entity that does not fit its owner's machine is unmigrated.
-  if (storedBy < version || !hasOtherFields(initialFields, machine)) return false;
+  if (storedBy < version) return false;
+  const names = initialFieldNamesFor(machine, stored.context);
+  if (!hasOtherFields(initialFields, names)) return false;
   if (storedBy === version && error !== undefined && isMismatch(error)) return false;
-  const own = initialFieldPathsOf(machine);
+  const own = names.map(pathOfName);
   const theirs = initialFields?.map(pathOfName) ?? [];
   const isGone = (field: string) => !theirs.includes(field) && hasFieldAt(stored.context, field) === false;
   return own.some(isGone) && theirs.some((field) => !own.includes(field));
@@ -132,7 +134,9 @@ export class SnapshotCopy {
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
     const isForeign = () =>
-      initialFieldPathsOf(this.#settings.machine).some((field) => hasFieldAt(this.context, field) === false);
+      initialFieldNamesFor(this.#settings.machine, this.#stored.context).some(
+        (name) => hasFieldAt(this.context, pathOfName(name)) === false,
+      );
     return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign());
   }
 

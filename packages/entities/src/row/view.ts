@@ -4,6 +4,7 @@ import {
   type ActorRecord,
   type DroppedFields,
   hasOtherFields,
+  initialFieldNamesFor,
   inRealTime,
   type RestoreResult,
   restoreActor,
@@ -41,9 +42,15 @@ const views = new WeakMap<ActorRecord, EntityView>();
 
 const ignore = (): void => {};
 
+/** Whether a machine with other initial fields has stored a record. */
+export const hasFormerFields = (
+  machine: EntitySettings['machine'],
+  { initialFields, snapshot }: ActorRecord,
+): boolean => hasOtherFields(initialFields?.[''], initialFieldNamesFor(machine, snapshot.context));
+
 function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): boolean {
   if (versionOf(actor) !== version) return versionOf(actor) < version;
-  if (actor.gained || hasOtherFields(actor.initialFields?.[''], machine)) return true;
+  if (actor.gained || hasFormerFields(machine, actor)) return true;
   const initial: unknown = machine.config.context;
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }

@@ -1,5 +1,5 @@
 import { isMachine } from '@synod/statechart/internal';
-import { initialFieldPathsOf, stateIndexOf, type Versions } from '@synod/statechart/internal/host';
+import { initialContextOf, pathOfName, stateIndexOf, type Versions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { fingerprint } from '../values/ids.ts';
 
@@ -16,7 +16,9 @@ function outlineOf(machine: AnyStateMachine, ancestors: readonly unknown[]): unk
   ]);
   const children = Object.entries(machine.implementations.actors).filter(([, logic]) => isMachine(logic));
   // A nested key may be data that differs from one process to the next.
-  const fields = initialFieldPathsOf(machine).filter((path) => !path.includes('.'));
+  const fields = initialContextOf(machine)
+    .names.map(pathOfName)
+    .filter((path) => !path.includes('.'));
   return [states, fields, children.map(([name, logic]) => [name, ofLogic(logic)])];
 }
 

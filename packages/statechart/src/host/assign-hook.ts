@@ -6,7 +6,7 @@ import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
-import { checkComputed, countNaN } from './missing-fields.ts';
+import { checkComputed, checkPassed, countNaN } from './missing-fields.ts';
 import { createPlaceholder } from './placeholder.ts';
 import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
@@ -106,11 +106,11 @@ function hookAction(given: unknown): void {
 
 function checkAssign({ self, system }: AnyActorScope, source: AssignSource, before: object, change: unknown): void {
   const { assignment, event, params } = source;
-  checkComputed(Object(self).logic, before, change, (context) =>
-    changeOf(assignment as AppFunction | Fields, [
-      { context, event, self, system, spawn: createPlaceholder() },
-      params,
-    ]),
+  const { logic } = Object(self);
+  const args = { context: before, event, self, system };
+  checkPassed(logic, args, params);
+  checkComputed(logic, before, change, (context) =>
+    changeOf(assignment as AppFunction | Fields, [{ ...args, context, spawn: createPlaceholder() }, params]),
   );
 }
 

@@ -4,7 +4,7 @@ import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { type FormerFields, initialContextOf } from './initial-fields.ts';
+import { type FormerFields, hasOtherFields, initialContextFor } from './initial-fields.ts';
 import { isStillMade } from './input-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
@@ -24,12 +24,15 @@ export function fitContext(
   formerFields: FormerFields,
 ): {
   readonly added: readonly string[];
+  /** Whether the machine has other initial fields than `formerFields`. */
+  readonly hasChanged: boolean;
   readonly notNumber?: string | undefined;
   readonly renaming?: string | undefined;
 } {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
-  const initial = initialContextOf(machine);
+  const initial = initialContextFor(machine, snapshot.context);
+  const hasChanged = hasOtherFields(formerFields.names, initial.names);
   const former = comparablePaths(formerFields.names ?? [], initial.names);
   const left = leftFieldsIn(snapshot.context, former, initial.whole).filter(
     (field) => !isStillMade(machine, field, snapshot.context, formerFields),
@@ -45,7 +48,7 @@ export function fitContext(
   if (isPlain && !isMigrated) {
     const omitted = added.filter((field) => Object.hasOwn(Object(initial.context), field));
     snapshot.context = { ...Object.fromEntries(omitted.map((field) => [field, undefined])), ...(context as object) };
-    return { added: [] };
+    return { added: [], hasChanged };
   }
   const lost = added.filter(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
@@ -60,7 +63,7 @@ export function fitContext(
       ...gainedFieldsIn(context, formerFields.names ?? [], initial.names),
     });
   snapshot.context = withInitialValues(machine, context, values) as SnapshotRecord['context'];
-  return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
+  return { added, hasChanged, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
 type SchemaFit = { readonly added?: readonly string[]; readonly doubt?: string };

@@ -3,7 +3,7 @@ import { isMachine } from '../open/functions.ts';
 import { unlessPromise } from '../returned-promise.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import { copyData, objectsIn } from './copy-data.ts';
-import { initialFieldNamesOf } from './initial-fields.ts';
+import { initialContextOf } from './initial-fields.ts';
 import { type InternalActor, originalMethodsOf } from './internals.ts';
 
 // XState gives the same initial context to all actors of a machine. If one of them changes it in place, each later
@@ -45,5 +45,5 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
     Reflect.set(machine, 'config', config);
   }
   // Its call of a function must see the step's clock, which the first save no longer has.
-  if (config === original) initialFieldNamesOf(machine);
+  if (config === original) initialContextOf(machine);
 }

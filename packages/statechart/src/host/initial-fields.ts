@@ -1,6 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
-import { contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
+import { StorageDecoder } from './decoder.ts';
+import { fieldsForOwnInput } from './own-input.ts';
+import { type ContextFactory, contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
 import type { ActorIdPath, ActorRecord, SnapshotRecord } from './record.ts';
 
 // A record has the names of the context fields with which its machines begin, so that a restore sees a change.
@@ -53,7 +55,7 @@ const NONE: readonly string[] = [];
 const NO_CONTEXT: InitialContext = { context: undefined, whole: undefined, names: NONE, reads: NONE, inputKeys: NONE };
 
 /**
- * A function gets a placeholder as its input, and has no fields if it throws on that. A real creation would not do,
+ * A function gets a placeholder as its input, and has no fields if it throws on that. The latest creation would not do,
  * because its fields may depend on its input: two creations of one machine could then look like a renaming.
  */
 export function initialContextOf({ config: { context: given }, schemas }: AnyStateMachine): InitialContext {
@@ -85,9 +87,38 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
   return initial;
 }
 
-export const initialFieldNamesOf = (machine: AnyStateMachine): readonly string[] => initialContextOf(machine).names;
+/** The keys of a context may be data, so their combinations have no end. */
+const MAX_SHAPES = 256;
 
-export const initialFieldPathsOf = (machine: AnyStateMachine): string[] => initialFieldNamesOf(machine).map(pathOfName);
+const byShape = new WeakMap<InitialContext, Map<string, InitialContext>>();
+
+/**
+ * As `initialContextOf`, but a function that throws on a placeholder gets an actor's `context`, as `decode` returns it.
+ * That shows only top-level fields. Contexts with the same keys share the result, which has none of their values.
+ */
+export function initialContextFor(
+  machine: AnyStateMachine,
+  context: unknown,
+  decode = (given: unknown) => given,
+): InitialContext {
+  const initial = initialContextOf(machine);
+  if (initial.context || initial === NO_CONTEXT) return initial;
+  const shapes = byShape.get(initial) ?? new Map<string, InitialContext>();
+  const shape = Object.keys(Object(context)).join();
+  let result = shapes.get(shape);
+  if (!result) {
+    const own = fieldsForOwnInput(machine.config.context as ContextFactory, Object(decode(context)));
+    const fields = own && Object.fromEntries(own.names.map((name) => [name, null]));
+    result = own ? { ...initial, ...own, context: fields, whole: fields } : initial;
+    if (shapes.size === MAX_SHAPES) shapes.clear();
+    byShape.set(initial, shapes.set(shape, result));
+  }
+  return result;
+}
+
+/** The initial fields of a machine for a context in its stored form. */
+export const initialFieldNamesFor = (machine: AnyStateMachine, stored: unknown): readonly string[] =>
+  initialContextFor(machine, stored, (given) => new StorageDecoder().value(given, [])).names;
 
 /** The key in `initialFields` for the child with the logic `src` of the actor with the key `parent`. */
 export const logicKeyOf = (parent: string, src: string): string => `${parent}/${src}`;
@@ -113,9 +144,8 @@ export function formerFieldsAt(record: ActorRecord, path: ActorIdPath): FormerFi
   };
 }
 
-/** Whether the initial fields that a record has `stored`, if any, differ from those of a machine. */
-export function hasOtherFields(stored: readonly string[] | undefined, machine: AnyStateMachine): boolean {
-  const names = initialFieldNamesOf(machine);
+/** Whether the initial fields that a record has `stored`, if any, differ from the `names` of a machine. */
+export function hasOtherFields(stored: readonly string[] | undefined, names: readonly string[]): boolean {
   if (!stored || stored === names) return false;
   return stored.length !== names.length || stored.some((field, at) => field !== names[at] && !names.includes(field));
 }

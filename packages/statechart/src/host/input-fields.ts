@@ -1,7 +1,9 @@
 import type { AnyStateMachine } from 'xstate';
 import { constantsAmong, repeated } from './constant-fields.ts';
 import { isSame, without } from './context-parts.ts';
-import { type FormerFields, fieldAt, initialContextOf } from './initial-fields.ts';
+import { copyData } from './copy-data.ts';
+import { type FormerFields, fieldAt, hasFieldAt, initialContextOf } from './initial-fields.ts';
+import { inputsLike } from './own-input.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { pathsOf, resultOf } from './schema-result.ts';
 import type { Fields } from './storable.ts';
@@ -65,9 +67,13 @@ export function inputDefaultOf(
  * the former function read. A schema may make it from another field.
  */
 export function isStillMade(machine: AnyStateMachine, field: string, stored: unknown, former: FormerFields): boolean {
-  const { inputKeys } = initialContextOf(machine);
+  const { inputKeys, context } = initialContextOf(machine);
   const factory = machine.config.context as ContextFactory;
-  if (inputKeys.length === 0) return former.reads.includes(field) && isCopy(factory, field, field);
+  const isTakenOver = (input: unknown) =>
+    hasFieldAt(contextFor(withInputField(factory, field, copyData(fieldAt(stored, field))), input), field);
+  const mayBeInput = former.reads.includes(field) && (inputKeys.length === 0 || inputKeys.includes(field));
+  if (mayBeInput && (context ? isCopy(factory, field, field) : inputsLike(Object(stored)).some(isTakenOver)))
+    return true;
   return inputKeys.some((key) => {
     const input =
       !(key in Object(stored)) && parsedAsInput(machine, { ...Object(stored), [key]: fieldAt(stored, field) });

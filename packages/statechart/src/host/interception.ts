@@ -11,6 +11,7 @@ import type { ContextKeeper } from './context-keeper.ts';
 import { hookDelays } from './delays.ts';
 import { initWithOwnContext } from './initial-context.ts';
 import { type InternalActor, isMachineSnapshot, originalMethodsOf, type SystemInternals } from './internals.ts';
+import { checkPassed } from './missing-fields.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 import { hookGuards, withCheckedGuards } from './synchronous-guards.ts';
 
@@ -126,7 +127,11 @@ export function interceptActor(actor: InternalActor, keeper: ContextKeeper | und
   }
   scope.actionExecutor = (action) => {
     const isCustom = !!action.exec && !action.type.startsWith('xstate.');
-    if (keeper && (isCustom ? action.params !== undefined : carriesData(action))) keeper.noteRead(actor);
+    const passed = keeper && (isCustom ? action.params : dataOf(action));
+    if (passed !== undefined) {
+      keeper?.noteRead(actor);
+      checkPassed(actor.logic as AnyStateMachine, action.info, passed);
+    }
     if (!isCustom) return actionExecutor(action);
     actionExecutor({ ...action, exec: keeper ? deferred(actor, action, keeper) : () => runAtOnce(actor, action) });
   };
@@ -134,8 +139,11 @@ export function interceptActor(actor: InternalActor, keeper: ContextKeeper | und
 
 type Action = Parameters<AnyActorScope['actionExecutor']>[0];
 
-/** Whether a built-in action has an event with further fields. These may come from the context. */
-const carriesData = ({ params }: Action): boolean => Object.keys(Object(params).event ?? {}).length > 1;
+/** The input of a built-in action, or its event if that has further fields. These may come from the context. */
+function dataOf({ params }: Action): unknown {
+  const { event = {}, input } = Object(params);
+  return Object.keys(event).length > 1 ? event : input;
+}
 
 const call = ({ exec, info, params }: Action): unknown => exec?.(info, params);
 

@@ -21,7 +21,8 @@ export {
   fieldPathsOf,
   hasFieldAt,
   hasOtherFields,
-  initialFieldPathsOf,
+  initialContextOf,
+  initialFieldNamesFor,
   pathOfName,
 } from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';

@@ -6,6 +6,7 @@ import {
   type FormerFields,
   fieldAt,
   hasFieldAt,
+  initialContextFor,
   initialContextOf,
   isSpreadName,
   pathOfName,
@@ -56,6 +57,6 @@ export function withInitialValues(
     return { ...own, ...Object.fromEntries(parts) };
   };
   if (values.size === 0) return context;
-  const initial = initialContextOf(machine);
+  const initial = initialContextFor(machine, context);
   return fill(context as object, { ...Object(initial.whole), ...Object(initial.context) }, '');
 }

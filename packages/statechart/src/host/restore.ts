@@ -18,7 +18,7 @@ import {
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
-import { formerFieldsAt, hasOtherFields } from './initial-fields.ts';
+import { formerFieldsAt } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
   type ConvertedField,
@@ -267,12 +267,12 @@ class Restoration implements RestoreResult {
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     const formerFields = formerFieldsAt(this.#record, path.map(escapeId));
-    const { added: addedFields, notNumber, renaming } = fitContext(fitting, convert, formerFields);
+    const { added: addedFields, hasChanged, notNumber, renaming } = fitContext(fitting, convert, formerFields);
     // A view may show a finished root, but nothing reads a finished child.
     const isRead = path.length === 0 || snapshot.status === 'active';
     if (renaming && isRead) this.#unconverted ??= `in ${name}, ${renaming}`;
     this.#addFields(addedFields);
-    this.#hasOtherFields ||= hasOtherFields(formerFields.names, fitting.machine);
+    this.#hasOtherFields ||= hasChanged;
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));

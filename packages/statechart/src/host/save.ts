@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { handlesEvent } from './fit-names.ts';
-import { initialContextOf, logicKeyOf } from './initial-fields.ts';
+import { initialContextFor, logicKeyOf } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
 import {
@@ -127,7 +127,7 @@ class Saving {
     this.#places.set(actor, place);
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
-    const { names: fields, reads } = initialContextOf(snapshot.machine);
+    const { names: fields, reads } = initialContextFor(snapshot.machine, snapshot.context);
     if (reads.length > 0) this.#inputReads = { ...this.#inputReads, [logicKey]: reads };
     if (fields.length > 0 || typeof snapshot.machine.config.context === 'function')
       this.#initialFields = { ...this.#initialFields, [logicKey]: fields };
