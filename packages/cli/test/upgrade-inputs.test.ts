@@ -259,3 +259,10 @@ it('stored data fails if its version has no entry in migrate, and a later one ha
   await expect(checkUpgrade(machine, machine, { ...versions, rows, plainVersion: 1 })).rejects.toThrow(text);
   expect(() => checkUpgrade(machine, machine, { ...versions, from: 1 })).toThrow(text);
 });
+
+it('passes picked fields that become a spread beside a new constant, unless no input has them any more', async () => {
+  const before = chart((input) => ({ owner: input.owner }));
+  const after = chart((input) => ({ ...input, tip: 0 }));
+  expect(await verdicts(before, after, {}, { inputs: [{ owner: 'bob' }] })).toEqual([[], []]);
+  expect(await verdicts(before, after, {}, { inputs: [{ name: 'bob' }] })).toEqual(failing('owner'));
+});

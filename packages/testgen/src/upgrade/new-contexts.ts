@@ -122,10 +122,10 @@ export class NewContexts {
     if (this.hasSchema || !this.isOpenAt(ownerOf(path))) return false;
     if (this.real.length > 0 && !new FieldIndex(this.real).paths.has(path)) return false;
     const without = ({ [nameOf(path)]: _, ...others }: Fields) => others;
-    const contexts = former.fullInputs.map((input) =>
+    const contexts = (former.hasSchema ? former.fullInputs : former.#inputs).map((input) =>
       unlessThrown(() => former.#unparsedContextFor(withObjects(former.inputFor(input), without))),
     );
-    return contexts.some(isObject) && !new FieldIndex(contexts).paths.has(path);
+    return contexts.some(isObject) && new FieldIndex(contexts).valuesAt(path).every((value) => value === undefined);
   }
 
   /** Whether each object at its place has a field. Without a schema, the given inputs decide on its value. */
