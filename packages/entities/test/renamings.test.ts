@@ -108,6 +108,7 @@ describe.each([
       ['a table', (field, input) => ({ plan: input.plan, quota: quotaOf(input), [field]: input[field] })],
       ['a table by another name', (field, input) => ({ tier: input.plan, quota: quotaOf(input), [field]: false })],
       ['a URL', (field, input) => ({ url: new URL(`${input.url}`).href, [field]: input[field] })],
+      ['a part of a URL', (field, input) => ({ host: new URL(`${input.url}`).host, [field]: input[field] })],
       ['a clone', (field, input) => ({ copy: structuredClone(input.meta), [field]: input[field] })],
       [
         'a spread',
@@ -148,6 +149,26 @@ describe.each([
       const input = () => ({ plan: 'pro', tags: [] });
       expect(await upgrade(machine, machine, {}, input(), input())).toMatchObject({ tags: ['new'] });
     });
+  });
+
+  describe('whose migration loses a field that the machine still has', () => {
+    const machine = note(({ input }: Given) => ({ owner: input.owner, hidden: input.hidden, look: { dark: true } }));
+    type Note = { owner: string; hidden: boolean; look: object };
+
+    test.each([
+      ['hidden', ({ owner, look }: Note) => ({ owner, look })],
+      ['look.dark', (old: Note) => ({ ...old, look: { font: 'serif' } })],
+    ])('waits for %s, unless drops names it', async (field, context) => {
+      await expect(upgrade(machine, machine, to2({ context }))).rejects.toThrow(`drops ${field};`);
+      expect(await upgrade(machine, machine, to2({ context, drops: [field] }))).not.toHaveProperty(field);
+    });
+
+    test.each([({ hidden: _, ...rest }: Note) => rest, (old: Note) => ({ ...old, hidden: undefined })])(
+      'goes on if the migration names the field',
+      async (context) => {
+        expect(await upgrade(machine, machine, to2({ context }))).toEqual({ owner: 'ann', look: { dark: true } });
+      },
+    );
   });
 
   test('waits if the entry of its version is missing before an empty one', async () => {

@@ -4,24 +4,33 @@ import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { type FormerFields, hasOtherFields, initialContextFor } from './initial-fields.ts';
+import {
+  type FormerFields,
+  fieldAt,
+  hasFieldAt,
+  hasOtherFields,
+  initialContextFor,
+  pathOfName,
+} from './initial-fields.ts';
 import { isStillMade } from './input-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
-import { comparablePaths, describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
+import { comparablePaths, describeRenaming, forgottenAmong, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
 import { type Path, pathsOf, resultOf, type SchemaResult } from './schema-result.ts';
 import { ERASED } from './storable.ts';
 
 /**
  * Migrates the context of a machine with `convert`, and gives its new fields their initial values.
+ * A migration may change the context in place, so `original` returns it as it was stored.
  * It also returns the path of an added NaN, and what may be a renaming since `formerFields`.
  */
 export function fitContext(
   { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
   convert: (context: unknown) => unknown,
   formerFields: FormerFields,
+  original: () => unknown,
 ): {
   readonly added: readonly string[];
   /** Whether the machine has other initial fields than `formerFields`. */
@@ -37,8 +46,9 @@ export function fitContext(
   const left = leftFieldsIn(snapshot.context, former, initial.whole).filter(
     (field) => !isStillMade(machine, field, snapshot.context, formerFields),
   );
-  // A migration may change the context in place.
-  const original = left.length > 0 ? copyOfInitial(snapshot.context) : undefined;
+  const held = before
+    ? initial.names.map(pathOfName).filter((field) => fieldAt(snapshot.context, field) !== undefined)
+    : [];
   const context = convert(snapshot.context);
   if (before && (typeof context !== 'object' || context === null))
     throw new Error('"context" of a migration must return the new context');
@@ -50,18 +60,24 @@ export function fitContext(
     snapshot.context = { ...Object.fromEntries(omitted.map((field) => [field, undefined])), ...(context as object) };
     return { added: [], hasChanged };
   }
-  const lost = added.filter(
+  const reset = added.filter(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );
-  if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
+  const lacking = held.filter((field) => hasFieldAt(context, field) === false);
+  const lost = reset.length > 0 ? reset : forgottenAmong(lacking, original, migrations);
+  if (lost.length > 0)
+    throw new Error(
+      `"context" of a migration drops ${lost.join(', ')}; return the whole context, or name that in "drops"`,
+    );
   const renaming =
-    original &&
-    describeRenaming({
-      stored: original,
-      migrations,
-      left,
-      ...gainedFieldsIn(context, formerFields.names ?? [], initial.names),
-    });
+    left.length > 0
+      ? describeRenaming({
+          stored: original(),
+          migrations,
+          left,
+          ...gainedFieldsIn(context, formerFields.names ?? [], initial.names),
+        })
+      : undefined;
   snapshot.context = withInitialValues(machine, context, values) as SnapshotRecord['context'];
   return { added, hasChanged, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }

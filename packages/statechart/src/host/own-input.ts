@@ -10,10 +10,15 @@ const MAX_STAND_INS = 32;
 
 /**
  * Inputs that have copies of the fields of a context, but none for a spread.
- * Any other field is a placeholder, undefined, or one of the context's values, which may have had another name.
+ * Any other field is a placeholder, undefined, one of the context's values (it may have had another name), or a URL.
  */
 export function inputsLike(context: object, onRead?: (key: string) => void): object[] {
-  const others = [createPlaceholder(), undefined, ...Object.values(context).slice(0, MAX_STAND_INS)];
+  const others = [
+    createPlaceholder(),
+    undefined,
+    ...Object.values(context).slice(0, MAX_STAND_INS),
+    'https://a.invalid/',
+  ];
   return others.map((other) => {
     const get = (_: object, key: string | symbol): unknown => {
       if (typeof key === 'symbol' || key in {} || key === 'then') return Reflect.get({}, key);

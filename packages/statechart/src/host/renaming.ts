@@ -54,7 +54,7 @@ function isDropped(field: string, migrations: readonly Migration[]): boolean {
 }
 
 /** Whether a migration reads a field and removes it. One that has forgotten the field does not read it. */
-function isConverted(field: string, { stored, migrations }: FieldChange): boolean {
+function isConverted(field: string, { stored, migrations }: Pick<FieldChange, 'stored' | 'migrations'>): boolean {
   const end = field.lastIndexOf('.');
   let context = copyOfInitial(stored);
   for (const migration of migrations) {
@@ -78,3 +78,7 @@ export function describeRenaming(change: FieldChange): string | undefined {
   const [old, added] = [gone, unset].map((fields) => fields.map((field) => JSON.stringify(field)).join(', '));
   return `the context field ${old} has gone, and ${added} has appeared; set ${added} in "context" of a migration, or name ${old} in "drops" if they are unrelated`;
 }
+
+/** Those of the `lacking` fields that the migrations have forgotten: they neither drop them nor convert them. */
+export const forgottenAmong = (lacking: readonly string[], stored: () => unknown, migrations: readonly Migration[]) =>
+  lacking.filter((field) => !isDropped(field, migrations) && !isConverted(field, { stored: stored(), migrations }));

@@ -267,7 +267,13 @@ class Restoration implements RestoreResult {
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     const formerFields = formerFieldsAt(this.#record, path.map(escapeId));
-    const { added: addedFields, hasChanged, notNumber, renaming } = fitContext(fitting, convert, formerFields);
+    const original = () => this.#copiers.get(keyOf(path))?.('context') ?? snapshot.context;
+    const {
+      added: addedFields,
+      hasChanged,
+      notNumber,
+      renaming,
+    } = fitContext(fitting, convert, formerFields, original);
     // A view may show a finished root, but nothing reads a finished child.
     const isRead = path.length === 0 || snapshot.status === 'active';
     if (renaming && isRead) this.#unconverted ??= `in ${name}, ${renaming}`;
