@@ -76,3 +76,9 @@ it('on the local store, a client reads what a host has left, and neither waits f
   expect(clock.pending).toBe(0);
   await expect(entities({ ...options, host: 'db' as never })).rejects.toThrow('option host');
 });
+
+it('waitFor refuses an async predicate, which would always hold', async () => {
+  const { world, client } = await withClient(true);
+  const waiting = client.get('1').waitFor((async () => false) as never);
+  await expect(world.settle(waiting)).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+});

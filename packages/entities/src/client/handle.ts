@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, isPromise } from '@synod/statechart/internal';
 import type { PersistedSnapshot } from '@synod/statechart/internal/host';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
@@ -13,6 +13,7 @@ import { type EntityOperation, LONG_POLL_MS, type OperationOf, type StoredSnapsh
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import {
   entityDoneError,
+  entityInvalidError,
   entityLabel,
   entityNotFoundError,
   entityParkedError,
@@ -175,7 +176,12 @@ export class EntityHandle {
     const isAwaited = (snapshot: SnapshotCopy) => {
       // A state that this machine lacks is no reason to give up, because the awaited one may follow it.
       if (snapshot[IS_MIGRATED] && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
-      if (predicate(snapshot)) return true;
+      const result: unknown = predicate(snapshot);
+      if (isPromise(result)) {
+        result.catch(() => {});
+        throw entityInvalidError('predicate of waitFor', 'return a boolean, not a promise');
+      }
+      if (result) return true;
       if (snapshot.status === 'active') return false;
       throw snapshot.status === 'done'
         ? entityDoneError(this.#label)
