@@ -2,7 +2,7 @@ import { describeError, isPromise, isSynodError, unlessThrown } from '@synod/sta
 import {
   type EventOutcome,
   type InternalActor,
-  outcomeOfEvent,
+  outcomeOfStep,
   rejectPromise,
   resolvePromise,
 } from '@synod/statechart/internal/host';
@@ -206,10 +206,8 @@ function stepOfEvent(input: StepInput, draft: Draft, { event, path, key, fingerp
   if (condition && !holds(condition, live.snapshot)) return finish(input, draft, CONDITION_FAILED);
   if (live.snapshot.status !== 'active') return finish(input, draft, NOT_TAKEN);
   const step = live.send(event, path);
+  const outcome = outcomeOfStep(step) ?? NOT_TAKEN;
   draft.take(step);
-  const [trigger] = step.triggers;
-  const before = trigger?.before as AnyMachineSnapshot;
-  const outcome = trigger?.selected ? outcomeOfEvent(before, event, trigger.selected) : NOT_TAKEN;
   // An eventless transition may act on an event that no transition has taken.
   if (key !== undefined && (outcome.taken || step.hasChanged)) {
     work.keys.add(name, key, fingerprint, outcome);

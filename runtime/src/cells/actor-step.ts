@@ -1,16 +1,10 @@
 import type { ActorOutput } from '@synod/protocol/internal/host';
 import { logicKindOf } from '@synod/statechart/internal';
-import {
-  type ActorRecord,
-  type HostedActor,
-  hasEffects,
-  refusalByChildren,
-  type StepTransaction,
-} from '@synod/statechart/internal/host';
+import { type ActorRecord, type HostedActor, hasEffects, type StepTransaction } from '@synod/statechart/internal/host';
 import type { AnyActorLogic } from 'xstate';
 import type { SpanOfStep } from '../instruments.ts';
 import type { DurabilityWaiter } from '../mailbox.ts';
-import { causeOf, type JournalCause, type JournalFailure, type JournalStep } from './journal.ts';
+import { causesOf, type JournalCause, type JournalFailure, type JournalStep } from './journal.ts';
 import { outputsOf } from './step-outputs.ts';
 import type { StepCause } from './types.ts';
 
@@ -26,8 +20,6 @@ export class ActorStep implements JournalStep {
   readonly outputs: readonly ActorOutput[];
   readonly receipt: DurabilityWaiter | undefined;
   readonly hasChanged: boolean;
-  /** Whether the step has only passed its event on to children, and none has taken it. */
-  readonly isRefusedByChildren: boolean;
   /** These five are set by `DrivenCell.prepare`. */
   record!: ActorRecord;
   isBusy = false;
@@ -44,10 +36,9 @@ export class ActorStep implements JournalStep {
     this.previous = previous;
     this.receipt = cause.entry?.receipt;
     this.hasChanged = transaction.hasChanged;
-    this.isRefusedByChildren = refusalByChildren(transaction) !== undefined;
     this.outputs = outputsOf(transaction);
     const origin = previous ? undefined : this.receipt ? 'dispatched' : cause.isTimer ? 'timer' : undefined;
-    this.causes = this.isStart ? [] : transaction.triggers.map((trigger) => causeOf(trigger, origin));
+    this.causes = this.isStart ? [] : causesOf(transaction, origin);
   }
 
   get isStart(): boolean {

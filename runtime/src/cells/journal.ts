@@ -5,7 +5,8 @@ import {
   type EventOutcome,
   idPathOf,
   outcomeOfEvent,
-  type StepTrigger,
+  outcomeOfStep,
+  type StepTransaction,
 } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import type { DurabilityWaiter } from '../mailbox.ts';
@@ -90,12 +91,12 @@ export interface ActorJournal {
 
 const RESULT = /^xstate\.(?:done|error)\.actor\.(.*)/s;
 
-export function causeOf(
-  { event, target, before, selected }: StepTrigger,
-  origin?: 'dispatched' | 'timer',
-): JournalCause {
-  const child = origin ? undefined : RESULT.exec(event.type)?.[1];
-  const kind = origin ?? (child === undefined ? 'other' : 'result');
-  const outcome = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
-  return { kind, event, target: idPathOf(target), child, outcome };
+export function causesOf(step: StepTransaction, origin?: 'dispatched' | 'timer'): JournalCause[] {
+  return step.triggers.map(({ event, target, before, selected }, at) => {
+    const child = origin ? undefined : RESULT.exec(event.type)?.[1];
+    const kind = origin ?? (child === undefined ? 'other' : 'result');
+    const outcome =
+      at === 0 ? outcomeOfStep(step) : selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
+    return { kind, event, target: idPathOf(target), child, outcome };
+  });
 }

@@ -1,5 +1,6 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { describeError, SynodError } from '../errors.ts';
+import { misspeltName } from '../option-names.ts';
 import { isPlainObject } from '../realms.ts';
 import { describeIssues, fieldOfIssue, type SchemaIssue } from '../schema-issues.ts';
 
@@ -33,6 +34,7 @@ export class ArgumentSchemas {
 
   /** Undefined if the machine has none. XState lets `schemas` hold anything, such as the JSON Schemas of an editor. */
   static of({ schemas }: AnyStateMachine, reporting: Reporting): ArgumentSchemas | undefined {
+    checkKeys(Object(schemas));
     const { input, events } = Object(schemas);
     const entries = isSchema(events) ? [['*', events]] : Object.entries(events ?? {});
     const own = new Map(entries.filter(([, schema]) => isSchema(schema)) as [string, Schema][]);
@@ -60,7 +62,7 @@ export class ArgumentSchemas {
 
   /** As `parseInput`, for an event. A schema may describe it with or without its `type`. */
   parseEvent<E extends EventObject>(label: string, event: E): E {
-    const schema = this.#schemaOf(event.type);
+    const schema = this.schemaOf(event.type);
     if (!schema) return event;
     const { type, ...payload } = event;
     const what = `event "${type}" for ${label}`;
@@ -74,11 +76,11 @@ export class ArgumentSchemas {
 
   /** Whether `schema` is the one for events of this type, or without a type the one for the input. */
   has(schema: unknown, type?: string): boolean {
-    return isSchema(schema) && schema === (type === undefined ? this.#input : this.#schemaOf(type));
+    return isSchema(schema) && schema === (type === undefined ? this.#input : this.schemaOf(type));
   }
 
   /** The schema of the type itself, or else that of the longest wildcard which matches it. */
-  #schemaOf(type: string): Schema | undefined {
+  schemaOf(type: string): Schema | undefined {
     let schema = this.#events.get(type);
     for (let end = type.length; !schema && end > 0; end = type.lastIndexOf('.', end - 1))
       schema = this.#events.get(`${type.slice(0, end)}.*`);
@@ -95,6 +97,16 @@ export class ArgumentSchemas {
 }
 
 const isSchema = (value: unknown): value is Schema => typeof Object(value)['~standard']?.validate === 'function';
+
+/** @throws SynodError `OPTION_UNKNOWN` for schemas that would check nothing, because their key is misspelt. */
+function checkKeys(schemas: object): void {
+  const missing = ['events', 'input'].filter((name) => !(name in schemas));
+  for (const [key, value] of Object.entries(schemas)) {
+    const meant = misspeltName(key, missing);
+    if (meant && (isSchema(value) || Object.values(Object(value)).some(isSchema)))
+      throw new SynodError('OPTION_UNKNOWN', `setup has no option "schemas.${key}"; the closest name is "${meant}".`);
+  }
+}
 
 /** The output of a schema, with the type and the hidden fields of its event, such as the caller. */
 function withOutput<E extends EventObject>(event: E, output: unknown): E {

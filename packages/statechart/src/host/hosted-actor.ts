@@ -7,6 +7,7 @@ import { setHost } from '../place.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
+import { eventForChild } from './child-schemas.ts';
 import { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 import { ContextKeeper } from './context-keeper.ts';
 import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
@@ -23,7 +24,7 @@ import { thrownObjects } from './salvage.ts';
 import type { ActorTree } from './save.ts';
 import { type ActorDelivery, type HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { connectSuccessor, type Forward, type Successor } from './successor.ts';
-import { type DeferredEffect, StepTransaction } from './transaction.ts';
+import { type DeferredEffect, isSnapshotEvent, StepTransaction } from './transaction.ts';
 import { inRealTime, withWallClock } from './wall-clock.ts';
 import { shallowCopyOf } from './watched-object.ts';
 
@@ -131,8 +132,9 @@ export class HostedActor implements Interceptor, ActorTree {
   send(given: EventObject, path?: readonly string[], isCopy = false): StepTransaction {
     const target = path ? this.actorAt(path) : this.root;
     const event = this.keeper && !isCopy ? shallowCopyOf(given) : given;
-    return this.transact(() => {
+    return this.transact((step) => {
       this.keeper?.handles(event);
+      if (this.keeper && !path) step.outsideEvent = event;
       if (target) this.onRelay({ source: undefined, target, event });
     });
   }
@@ -225,7 +227,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const { source, target, event } = delivery;
     if (this.#forward && !source) return this.#forward(target, event);
     if (this.isMuted || step?.failure) return;
-    if (this.#skipsSnapshots && event.type.startsWith('xstate.snapshot.')) return;
+    if (this.#skipsSnapshots && isSnapshotEvent(event)) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
     const isEffect =
       !isInterceptedBy(target, this) || (this.#hasEffects(target) && (source !== target || !!this.#sent));
@@ -344,6 +346,11 @@ export class HostedActor implements Interceptor, ActorTree {
     system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
     if (!isInterceptedBy(target, this)) return target._send(event);
     this.keeper?.track(target);
+    try {
+      if (event === step.outsideEvent && source) event = eventForChild(this.snapshot.machine, target.logic, event);
+    } catch (error) {
+      return this.onError(this.root, error);
+    }
     step.deliver(target, event);
   }
 

@@ -61,7 +61,7 @@ export {
   removedMigration,
   type Versions,
 } from './migration.ts';
-export { type EventOutcome, outcomeOfEvent, refusalByChildren } from './outcome.ts';
+export { type EventOutcome, outcomeOfEvent, outcomeOfStep } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
 export { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';

@@ -1,6 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
 import { guardName } from '../chart.ts';
-import type { StepTransaction, StepTrigger } from './transaction.ts';
+import { isSnapshotEvent, type StepTransaction, type StepTrigger } from './transaction.ts';
 
 /**
  * Whether an event took a transition.
@@ -46,14 +46,16 @@ export function outcomeOfEvent(
 
 /**
  * The outcome at the children, if the step has done nothing but pass its event on, and no child has taken it.
- * Undefined for all other steps. Call it before the host marks the step as dirty.
+ * XState calls `onSnapshot` even then, so its changes do not count. Undefined for all other steps.
  */
-export function refusalByChildren(step: StepTransaction): (EventOutcome & { readonly taken: false }) | undefined {
+function refusalByChildren(step: StepTransaction): EventOutcome | undefined {
   const [first] = step.triggers;
-  if (!first?.sent || step.hasChanged || step.effects.length + step.emitted.length > 0) return undefined;
+  if (!first?.sent || (step.hadChanged ?? step.hasChanged) || step.effects.length + step.emitted.length > 0)
+    return undefined;
   const guards = new Set<string>();
   for (const { before, event, selected } of lastReceiversOf(first)) {
-    // A child that has ended selects nothing.
+    // A child that has ended selects nothing. Nor does an actor that was busy, and has handled the event later.
+    if (!selected && step.hasChanged) return undefined;
     const outcome = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
     if (outcome?.taken) return undefined;
     for (const guard of outcome?.guards ?? []) guards.add(guard);
@@ -61,5 +63,14 @@ export function refusalByChildren(step: StepTransaction): (EventOutcome & { read
   return { taken: false, guards: [...guards] };
 }
 
-const lastReceiversOf = (trigger: StepTrigger): readonly StepTrigger[] =>
-  trigger.sent?.flatMap(lastReceiversOf) ?? [trigger];
+function lastReceiversOf(trigger: StepTrigger): readonly StepTrigger[] {
+  const sent = trigger.sent?.filter(({ event }) => !isSnapshotEvent(event)) ?? [];
+  return sent.length > 0 ? sent.flatMap(lastReceiversOf) : [trigger];
+}
+
+/** The outcome of a step's first event, if an actor has handled that. Call it before a host marks the step as dirty. */
+export function outcomeOfStep(step: StepTransaction): EventOutcome | undefined {
+  const [first] = step.triggers;
+  const own = first?.selected && outcomeOfEvent(first.before as AnyMachineSnapshot, first.event, first.selected);
+  return (own?.taken && refusalByChildren(step)) || own;
+}

@@ -26,6 +26,8 @@ export interface StepTrigger {
   sent: StepTrigger[] | undefined;
 }
 
+export const isSnapshotEvent = ({ type }: EventObject): boolean => type.startsWith('xstate.snapshot.');
+
 /**
  * One step of a machine and its children, including all synchronous consequences of an event.
  * The host commits or undoes it.
@@ -38,6 +40,10 @@ export class StepTransaction {
   readonly triggers: StepTrigger[] = [];
   /** The event that is being handled. */
   trigger: StepTrigger | undefined;
+  /** The event that a stored machine has got from outside. */
+  outsideEvent: EventObject | undefined;
+  /** Whether the step had changed anything when the first event for an `onSnapshot` was sent. */
+  hadChanged: boolean | undefined;
   readonly effects: DeferredEffect[] = [];
   /** The actors that this step stops. With deferred effects, some of them still run. */
   readonly stopped: InternalActor[] = [];
@@ -79,6 +85,7 @@ export class StepTransaction {
   /** Lets an actor of the machine handle an event. */
   deliver(target: InternalActor, event: EventObject): void {
     const outer = this.trigger;
+    if (isSnapshotEvent(event)) this.hadChanged ??= this.hasChanged;
     this.touch(target);
     if (!hasEffects(target)) {
       this.trigger = { target, event, before: target._snapshot, selected: undefined, sent: undefined };

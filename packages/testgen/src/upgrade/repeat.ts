@@ -11,7 +11,7 @@ import {
   migratedEvent,
   migratedValue,
   migrationsFrom,
-  outcomeOfEvent,
+  outcomeOfStep,
   restoreActor,
   type StepTransaction,
   saveActor,
@@ -98,8 +98,8 @@ function migratedStep(release: Release, step: StoredStep): StoredStep {
   return event && kind !== 'timer' && target.length === 0 ? { ...step, event: migratedEvent(event, migrations) } : step;
 }
 
-function outcomeOf({ triggers: [first] }: StepTransaction): Pick<RepeatedStep, 'outcome' | 'detail'> {
-  const outcome = first?.selected && outcomeOfEvent(first.before as AnyMachineSnapshot, first.event, first.selected);
+function outcomeOf(step: StepTransaction): Pick<RepeatedStep, 'outcome' | 'detail'> {
+  const outcome = outcomeOfStep(step);
   return { outcome: outcome?.taken ? 'taken' : 'refused', detail: outcome?.guards?.join(', ') ?? '' };
 }
 

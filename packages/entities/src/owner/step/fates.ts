@@ -14,7 +14,7 @@ export function rejectionOf(
   key: string | undefined,
 ): string | undefined {
   const [cause] = step.causes;
-  if (!cause?.outcome?.taken || step.isRefusedByChildren)
+  if (!cause?.outcome?.taken)
     return step.hasChanged || before.createdBy === key ? 'ENTITY_MESSAGE_IN_DOUBT' : 'EVENT_NOT_TAKEN';
   if (!step.isTakenByWildcard) return undefined;
   // A wildcard may only log an event that is unknown, or that a guard has refused.
@@ -31,7 +31,6 @@ export function messageRemovedByReport(
   step: ActorStep,
   message: OutboxMessage,
 ): OutboxMessage | undefined {
-  if (step.isRefusedByChildren) return undefined;
   if (message.isOptional || !step.isTakenByWildcard) return message;
   draft.unclaimed = [...(draft.unclaimed ?? []), [message.key, 'ENTITY_MESSAGE_IN_DOUBT']];
   return undefined;
