@@ -106,6 +106,21 @@ describe('createFrom', () => {
     expect(invoice).not.toHaveBeenCalled();
   });
 
+  it('keeps a shared object from a stored machine, and back', async () => {
+    const machine = createMachine({
+      id: 'list',
+      context: () => ((item) => ({ items: [item], selected: item }))({ id: 1 }),
+    });
+    const { test, order } = await begin(machine);
+    const { row, api } = storedRow(test, machine);
+    await api.create('1');
+    const { context } = await test.settle(order.createFrom(row.snapshot));
+    expect(context.selected).toBe(context.items[0]);
+    row.snapshot = asJson(await test.settle(order.getPersistedSnapshot()));
+    const back = (await api.wake('1')).snapshot.context;
+    expect(back.selected).toBe(back.items[0]);
+  });
+
   it('refuses an enteredAt in seconds, with which each timer would be overdue', async () => {
     const test = new TestInstances();
     await test.clock.advance(1_800_000_000_000);

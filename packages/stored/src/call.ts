@@ -5,14 +5,14 @@ import { Conflicts } from './conflicts.ts';
 import type { Draft, EffectListener } from './draft.ts';
 import { busyError, falseAfterWriteError, isLasting, lostChangeError, notCommittedError } from './errors.ts';
 import { keyOf, nameOf, randomId } from './ids.ts';
-import type { FieldChange } from './in-place.ts';
+import type { InPlaceChange } from './in-place.ts';
 import { Pauses } from './pauses.ts';
 import type { Process } from './process.ts';
 import { callPromise, callWithoutResult } from './promise-call.ts';
 import { storeResult } from './result-saves.ts';
 import { type AnyRows, checkLoaded, checkSaved, withSnapshot } from './rows.ts';
 import type { Settings } from './settings.ts';
-import { type Amendment, isFieldChange, nextStep, type Step, type Task } from './step.ts';
+import { type Amendment, isInPlaceChange, nextStep, type Step, type Task } from './step.ts';
 import type { StoredCallOptions, StoredResult, StoredRow } from './types.ts';
 import type { Run, WorkRecord } from './work.ts';
 
@@ -131,7 +131,7 @@ export class Call implements EffectListener {
     this.#track(work.then(end, end));
   }
 
-  store(changes: readonly FieldChange[]): void {
+  store(changes: readonly InPlaceChange[]): void {
     this.#amend(changes);
   }
 
@@ -226,7 +226,7 @@ export class Call implements EffectListener {
   async #amendsAgain(error: unknown): Promise<boolean> {
     this.#pauses ??= new Pauses(MAX_AMENDING_MS);
     if (!isLasting(error) && (await this.#pauses.next())) return true;
-    if (this.#amendments.splice(0).some(isFieldChange))
+    if (this.#amendments.splice(0).some(isInPlaceChange))
       this.fail(lostChangeError(this.#name, 'each try to save that change has failed', error));
     return false;
   }
@@ -336,7 +336,7 @@ export class Call implements EffectListener {
       if (change && onCommit)
         this.#track((async () => onCommit(this.#id, change))().catch((error) => this.report(error)));
       draft.runEffects(this);
-      if (draft.hasActions && this.#amendments.some(isFieldChange)) this.#process.noteChangeInPlace(this.#chart);
+      if (draft.hasActions && this.#amendments.some(isInPlaceChange)) this.#process.noteChangeInPlace(this.#chart);
       // Without amendments, the hold needs a step of its own to end.
       if (draft.work.holds && this.#amendments.length === 0) this.#follow({ kind: 'wake' });
     }

@@ -1,6 +1,7 @@
 import { describeError, ENTITY_OUTBOX, fingerprintOf, isSynodError, SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
+  copyData,
   type DeferredEffect,
   type DroppedFields,
   fromPersistedSnapshot,
@@ -26,7 +27,7 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject, InspectionEvent } from 'xstate';
 import { lostChangeError, needsEntitiesError, refusedActionError } from './errors.ts';
-import { changesBetween, type FieldChange, withChange } from './in-place.ts';
+import { changesBetween, type InPlaceChange, withChanges } from './in-place.ts';
 import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
 import { type Run, Work, type WorkRecord } from './work.ts';
@@ -38,7 +39,7 @@ export interface EffectListener {
   /** Without `run`, the state of the promise has been left. */
   call(draft: Draft, start: PromiseStart, run: Run | undefined): void;
   waitFor(draft: Draft, action: Promise<unknown>): void;
-  store(changes: readonly FieldChange[]): void;
+  store(changes: readonly InPlaceChange[]): void;
   /** Unlike `report`, it fails the call if that has not been answered. */
   fail(error: SynodError): void;
   report(error: unknown): void;
@@ -46,7 +47,7 @@ export interface EffectListener {
 
 /** A new machine, or a row with the changes in place that it lacks. */
 type Origin =
-  { readonly input: unknown } | { readonly row: StoredRow; readonly changes?: readonly FieldChange[] | undefined };
+  { readonly input: unknown } | { readonly row: StoredRow; readonly changes?: readonly InPlaceChange[] | undefined };
 
 /** The faults of an action for which its step has not done what it does under XState. */
 const REFUSED_ACTION = ['CONTEXT_MUTATED', 'ACTION_RETURNED'];
@@ -102,11 +103,10 @@ export class Draft implements ActorHost {
       this.work = new Work(now);
       return;
     }
-    const { row, changes = [] } = origin;
+    const { row, changes } = origin;
     const options = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
     const { record: loaded, dropped = [], work } = fromRow<WorkRecord>(name, row.snapshot, options);
-    const record = { ...loaded };
-    for (const change of changes) record.snapshot = withChange(name, record.snapshot, change);
+    const record = changes ? withChanges(name, loaded, changes) : loaded;
     const restored = restoreActor(name, machine, record, settings, this, dropped);
     this.#restored = restored;
     this.#dropped = restored.contexts?.kept ?? unexpired(dropped, now);
@@ -322,14 +322,14 @@ export class Draft implements ActorHost {
 
   #toSnapshot(): PersistedSnapshot {
     const { name, live, work } = this;
-    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings.version, { omitsTraits: true });
+    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings.version);
     return toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
   }
 
   #storeChanges(): void {
     const { name } = this;
     const { machine } = this.#settings;
-    const read = (snapshot: unknown) => fromPersistedSnapshot(name, snapshot, { machine }).record.snapshot;
+    const read = (snapshot: unknown) => fromPersistedSnapshot(name, snapshot, { machine }).record;
     try {
       const old = read(this.#saved);
       this.#saved = this.#toSnapshot();
@@ -342,10 +342,11 @@ export class Draft implements ActorHost {
 
   /** As after a restore by XState, the input of a repeated call is a copy, and shares nothing with the context. */
   #watchingInput(start: PromiseStart): PromiseStart {
-    const { actor, args } = start;
+    const { actor } = start;
+    const args = { ...start.args, input: copyData(start.args.input) };
     const before = fingerprintOf(args.input);
     const text = `A repeated call of the promise "${actor.id}" has changed its input in place, which does not reach the context; return the new value, and assign() it.`;
     const check = () => fingerprintOf(args.input) === before || this.#report('CONTEXT_MUTATED', text, true);
-    return { ...start, create: async (given) => Promise.resolve(start.create(given)).finally(check) };
+    return { ...start, args, create: async (given) => Promise.resolve(start.create(given)).finally(check) };
   }
 }

@@ -17,7 +17,7 @@ import {
   refusedError,
   workFailedError,
 } from './errors.ts';
-import type { FieldChange } from './in-place.ts';
+import type { InPlaceChange } from './in-place.ts';
 import { withoutCredentials } from './log.ts';
 import type { CallResult } from './promise-call.ts';
 import type { Settings } from './settings.ts';
@@ -64,9 +64,9 @@ export type Task =
   | { readonly kind: 'wake' };
 
 /** What the effects of a stored step leave for the row: a change in place, or the failure of the call with a key. */
-export type Amendment = FieldChange | { readonly key: string; readonly code: string };
+export type Amendment = InPlaceChange | { readonly key: string; readonly code: string };
 
-export const isFieldChange = (amendment: Amendment): amendment is FieldChange => 'field' in amendment;
+export const isInPlaceChange = (amendment: Amendment): amendment is InPlaceChange => !('key' in amendment);
 
 export interface StepInput {
   readonly settings: Settings;
@@ -136,7 +136,10 @@ export function nextStep(input: StepInput): Step | { readonly heldBy: string } {
   return { ...step, isOfTask: false };
 }
 
-function open({ settings, name, now, row, task, isInTransaction }: StepInput, changes?: readonly FieldChange[]): Draft {
+function open(
+  { settings, name, now, row, task, isInTransaction }: StepInput,
+  changes?: readonly InPlaceChange[],
+): Draft {
   const input = task.kind === 'create' ? task.input : undefined;
   const draft = new Draft(settings, name, now, row ? { row, changes } : { input });
   refusing(draft, row ? 'its restored state' : 'its input', () => draft.start());
@@ -157,14 +160,14 @@ function refusing<T>(draft: Draft, what: string, work: () => T): T {
 function stepOfAmendments(input: StepInput): Step {
   const finishWithKeys = (draft: Draft) => {
     for (const each of input.amendments) {
-      if (isFieldChange(each)) continue;
+      if (isInPlaceChange(each)) continue;
       draft.work.keys.fail(each.key, each.code);
       draft.hasChanged = true;
     }
     return finish(input, draft);
   };
   try {
-    const draft = open(input, input.amendments.filter(isFieldChange));
+    const draft = open(input, input.amendments.filter(isInPlaceChange));
     draft.hasChanged = true;
     if (input.changesInPlace) draft.work.noteChangeInPlace(input.now);
     return finishWithKeys(draft);

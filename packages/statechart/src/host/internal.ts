@@ -43,6 +43,7 @@ export {
   type SnapshotContent,
   toPersistedSnapshot,
 } from './json-snapshot.ts';
+export { fittingTraits } from './json-traits.ts';
 export {
   changesValues,
   checkVersions,

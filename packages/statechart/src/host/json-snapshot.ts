@@ -1,6 +1,7 @@
 import type { AnyStateMachine, Snapshot } from 'xstate';
 import { isDate } from '../dates.ts';
 import { describeError, SynodError, unlessThrown } from '../errors.ts';
+import { fittingTraits } from './json-traits.ts';
 import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
 import { isRemoved, type Versions } from './migration.ts';
 import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
@@ -29,7 +30,7 @@ export interface SnapshotContent<Work = unknown> {
   readonly work?: Work | undefined;
 }
 
-/** The record's traits are left out, so an object in two places becomes two. @throws SynodError `NOT_SERIALISABLE`. */
+/** A shared object is stored whole in each of its places. @throws SynodError `NOT_SERIALISABLE`. */
 export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
   const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed, initialFields } = record;
   const content = {
@@ -40,6 +41,7 @@ export function toPersistedSnapshot(name: string, { record, dropped, work }: Sna
     schedules,
     initialFields,
     inputReads: record.inputReads,
+    traits: record.traits,
     unnamed: unnamed || undefined,
     dropped: dropped?.length ? dropped : undefined,
     work,
@@ -161,6 +163,7 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
     schedules,
     initialFields,
     inputReads: content.inputReads,
+    traits: fittingTraits({ snapshot, timers }, content.traits),
   };
   return { record: record as ActorRecord, dropped, work: work as Work };
 }

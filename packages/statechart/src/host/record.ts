@@ -30,7 +30,7 @@ export interface ActorRecord {
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. */
-  readonly traits?: ValueTraits;
+  readonly traits?: ValueTraits | undefined;
   /**
    * Set for a snapshot of plain XState, which lists neither its timers nor those that have fired. Such a record is
    * only restored, and never stored.

@@ -45,8 +45,8 @@ export const saveActor = (
 ): ActorRecord => new Saving(name, tree, stopping, options).record(version);
 
 /** As `saveActor`, and also returns the path that each actor has in the record. */
-export function saveActorWithPaths(name: string, tree: ActorTree, version: number, options?: EncoderOptions) {
-  const saving = new Saving(name, tree, [], options);
+export function saveActorWithPaths(name: string, tree: ActorTree, version: number) {
+  const saving = new Saving(name, tree, []);
   return { record: saving.record(version), pathOf: (actor: InternalActor) => saving.pathOf(actor) };
 }
 
