@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { type EntitiesOptions, entities } from '@synod/entities';
+import { type EntitiesOptions, entities, sendToEntity } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
 import { createLmdbStorage, createMemoryStorage, createSystem, type SystemOptions } from '@synod/runtime';
 import { synod, synodJson } from '@synod/test-support/command/synod';
@@ -71,6 +71,22 @@ it('erases an event that waits to correct a parked entity', async () => {
   expect(await run('erase', 'booking', '17', 'email')).toMatchObject({ code: 0 });
   const { booking } = await start();
   await expect.poll(async () => (await booking.getSnapshot())?.context).toEqual({ email: '(erased)' });
+});
+
+it('erases a dead letter that another kind holds for the entity', async () => {
+  const directory = `${temporaryFile('')}.new`;
+  const sender = createMachine({ entry: sendToEntity('booking', '17', { type: 'SET', email: 'dee@example.com' }) });
+  const start = async () => {
+    const { system } = await startApp({ storage: createLmdbStorage({ directory, cluster: 'shop' }) });
+    const shops = await entities({ system, name: 'shop', machine: sender });
+    await shops.get('1').getOrCreate();
+    return { system, letters: () => Array.fromAsync(shops.keptMessages.list(), ({ event }) => event) };
+  };
+  const first = await start();
+  await expect.poll(first.letters).toHaveLength(1);
+  await first.system.shutdown();
+  expect(await synod('entities', 'erase', 'booking', '17', 'email', '--data', directory)).toMatchObject({ code: 0 });
+  expect(await (await start()).letters()).toEqual([{ type: 'SET', email: '(erased)' }]);
 });
 
 it.skipIf(lacksPostgres)('erases a field beside a running host, and in its inbox', async () => {

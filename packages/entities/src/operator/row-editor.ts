@@ -19,6 +19,9 @@ const GUEST_MS = 5_000;
 /** A kind that the command or an instance has open. */
 export type EditedKind = Omit<StoredKind, 'access'> & { readonly access: Omit<StoreAccess, 'kinds'> };
 
+/** The part of a kind that an edit of its rows needs. */
+export type EditedRows = Omit<EditedKind, 'opened'> & { readonly opened: { readonly shards: number } };
+
 type Owners = Pick<Deployment, 'hosts' | 'tokens'>;
 
 const longestLeaseOf = ({ hosts }: Owners): number => Math.max(0, ...hosts.map(({ leaseMs }) => leaseMs));
@@ -41,7 +44,7 @@ export type RowEdit = Omit<EntityWrite, 'id' | 'shard' | 'token' | 'revision'>;
  * the row again. An owner runs effects only after its commit. A write also names the epoch in which the row was read.
  * `version` is that of the machine whose records the edits store, if they store any.
  */
-export function rowEditor({ access, name, opened, table }: EditedKind, version = CLIENT_VERSION) {
+export function rowEditor({ access, name, opened, table }: EditedRows, version = CLIENT_VERSION) {
   const { clock } = internalsOf(access.system).host;
   const now = () => wallTime(clock);
   let owners: Promise<Owners> | undefined;

@@ -43,11 +43,20 @@ export async function* keptRows(
   count: number,
   resent = false,
 ): AsyncGenerator<DueRow[]> {
-  const [from, until] = resent ? [0, 0] : [KEPT_FROM, Number.MAX_SAFE_INTEGER];
+  for await (const rows of rowsWithMessages(table, count, resent)) yield rows.filter(({ id }) => isKeptRowId(id));
+}
+
+/** Yields pages of the rows with kept messages, or of the always due rows, which include all with unsent messages. */
+export async function* rowsWithMessages(
+  table: Pick<BatchedTable, 'call'>,
+  count: number,
+  isUnsent: boolean,
+): AsyncGenerator<readonly DueRow[]> {
+  const [from, until] = isUnsent ? [0, 0] : [KEPT_FROM, Number.MAX_SAFE_INTEGER];
   const query = { shards: [...Array(count).keys()], from, until, limit: PAGE };
   for (let after: DueRow | undefined; ;) {
     const rows = await table.call((store) => store.due({ ...query, after }));
-    yield rows.filter(({ id }) => isKeptRowId(id));
+    yield rows;
     if (rows.length < PAGE) return;
     after = rows.at(-1);
   }

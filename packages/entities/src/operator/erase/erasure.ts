@@ -3,11 +3,9 @@ import { SynodError } from '@synod/protocol';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EraseOptions, EraseResult } from '../../api/erase-types.ts';
-import { LOAD_PAGE } from '../../catalog/rows.ts';
 import type { EntityFields, EntityRow } from '../../contract/store.ts';
 import type { HistoryEntry, HistoryMark } from '../../history/format.ts';
 import { droppedRowsOf } from '../../row/dropped.ts';
-import { keptRows, resentRecordOf } from '../../row/kept.ts';
 import { identityOf } from '../../row/late-event.ts';
 import { ABSENT_ENTITY, type RowContent, stateIfReadable, stateOfRow } from '../../row/state.ts';
 import { entityBusyError, entityInvalidError, entityLabel, entityNotFoundError } from '../../shared/errors.ts';
@@ -18,8 +16,9 @@ import { Arrivals } from './arrivals.ts';
 import { editWith, erasedRow } from './entity-row.ts';
 import { Eraser, type ErasureRules, type Findings } from './eraser.ts';
 import { FormerNames, type Migrate } from './former-names.ts';
+import { HeldMessages, type HoldingKind, type Kinds, withKinds } from './held-messages.ts';
 import { eraseInbox, inboxPages } from './inbox.ts';
-import { erasedContent, erasedInboxRow } from './parts.ts';
+import { erasedContent, erasedInboxRow, erasedMessages } from './parts.ts';
 import { erasedBatches, erasedChains, type Source } from './records.ts';
 import { SoughtTexts } from './sought-texts.ts';
 import { listOf, unreachedPlaces } from './unreached.ts';
@@ -35,9 +34,13 @@ export interface ErasureHooks {
   /** Makes the owner of a shard drop its copies, and returns true, if that is this instance. */
   revalidate?(shard: number): boolean;
   readonly migrate?: Migrate;
+  /** The kinds that are open on this instance. Missing for the command. */
+  readonly openKinds?: readonly HoldingKind[];
   /** Computes the fields for lists. It returns undefined if this instance cannot. */
   fieldsOf?(rowId: string, state: RowContent): EntityFields | null | undefined;
 }
+
+type HeldRow = { readonly kind: HoldingKind; readonly id: string };
 
 const copiesError = (label: string, names: Iterable<string>) =>
   new SynodError(
@@ -73,8 +76,7 @@ class Erasure implements Source {
   readonly #places: string[] = [];
   readonly #records = new Map<number, Set<string>>();
   readonly #formerNames: FormerNames;
-  /** The rows with the messages of other entities. A row never gets another message, so each is loaded once. */
-  readonly #foreignRows = new Set<string>();
+  readonly #held: HeldMessages;
   readonly #kind: EditedKind;
   readonly #id: string;
   readonly #rules: ErasureRules;
@@ -85,12 +87,13 @@ class Erasure implements Source {
   #identity: string | undefined;
   #erasedAt: number | undefined;
 
-  constructor(kind: EditedKind, id: string, { fields, copies }: EraseOptions, hooks: ErasureHooks) {
+  constructor(kind: EditedKind, id: string, { fields, copies }: EraseOptions, hooks: ErasureHooks, kinds: Kinds) {
     this.table = kind.table;
     this.rowId = rowIdOf(id);
     this.label = entityLabel(kind.name, id);
     this.#kind = kind;
     this.#id = id;
+    this.#held = new HeldMessages(kind.name, id, kinds);
     const names = new Set(fields);
     this.#formerNames = new FormerNames(names, hooks.migrate);
     const onActor = (actor: ActorRecord) => this.#formerNames.meet(actor);
@@ -106,21 +109,21 @@ class Erasure implements Source {
     await this.#arrivals.awaitMessages();
     await this.#arrivals.awaitPromises();
     const row = await this.table.load(this.rowId);
-    const kept = await this.#keptRows();
-    if (!hasValues(this.#stateOf(row)) && kept.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
+    const held: HeldRow[] = [];
+    for (const kind of this.#held.open) for (const id of await this.#held.rowsOf(kind)) held.push({ kind, id });
+    if (!hasValues(this.#stateOf(row)) && held.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
       throw entityNotFoundError(this.label);
-    const survey = await this.#read(new Eraser('survey', this.#rules), row, kept);
+    const survey = await this.#read(new Eraser('survey', this.#rules), row, held);
     const renamed = this.#formerNames.all(this.#rules.texts).difference(this.#formerNames.needed);
     if (renamed.size > 0 && this.#copies !== 'keep') throw formerNamesError(this.label, renamed);
     if (!survey.hasMetValues) return this.#resultOf(survey);
     if (!this.#copies) {
-      const { withCopies } = await this.#read(new Eraser('copies', this.#rules), row, kept);
+      const { withCopies } = await this.#read(new Eraser('copies', this.#rules), row, held);
       if (withCopies.size > 0) throw copiesError(this.label, withCopies);
     }
     try {
-      await this.#write(new Eraser('copies', this.#rules), async () => kept, note);
-      // A message may have become a dead letter meanwhile.
-      return await this.#resultOf(await this.#write(new Eraser('all', this.#rules), () => this.#keptRows()));
+      await this.#write(new Eraser('copies', this.#rules), note);
+      return await this.#resultOf(await this.#write(new Eraser('all', this.#rules)));
     } finally {
       // Without the announcement, the owner notices the change at its next read or write of the entity.
       const shard = shardOfRow(this.rowId, this.#kind.opened.shards);
@@ -140,7 +143,7 @@ class Erasure implements Source {
           records: [...this.#records.values()].filter((names) => names.has(field)).length,
         })),
       missing: fields.filter((field) => !findings.found.has(field)),
-      unreached: unreachedPlaces(findings, this.#formerNames.all(this.#rules.texts), {
+      unreached: unreachedPlaces(findings, this.#formerNames.all(this.#rules.texts), this.#held, {
         hasOldFields: this.#hasOldFields(row),
         hasOldKeys: !!stateIfReadable(row)?.hasSpilled,
         hasOldVersions: this.#formerNames.versions.size > 1,
@@ -162,29 +165,18 @@ class Erasure implements Source {
     return state;
   }
 
-  /** The rows of this kind with a kept or resent message from or to the entity. */
-  async #keptRows(): Promise<string[]> {
-    const ids: string[] = [];
-    const note = async ({ id }: { id: string }) => {
-      if (this.#foreignRows.has(id)) return;
-      const content = stateIfReadable(await this.table.load(id));
-      const { from, message } = (content && (content.kept ?? resentRecordOf(content))) ?? {};
-      if (from === this.#id || (message?.name === this.#kind.name && message.id === this.#id)) ids.push(id);
-      else this.#foreignRows.add(id);
-    };
-    for (const resent of [false, true])
-      for await (const page of keptRows(this.table, this.#kind.opened.shards, resent))
-        for (let at = 0; at < page.length; at += LOAD_PAGE) await Promise.all(page.slice(at, at + LOAD_PAGE).map(note));
-    return ids;
-  }
-
   /** A pass that stores nothing. */
-  async #read(eraser: Eraser, row: EntityRow | undefined, kept: readonly string[]): Promise<Findings> {
+  async #read(eraser: Eraser, row: EntityRow | undefined, held: readonly HeldRow[]): Promise<Findings> {
     const state = this.#stateOf(row);
     for await (const rows of inboxPages(this.#kind, this.#id)) for (const each of rows) erasedInboxRow(each, eraser);
     if (row) erasedRow(row, state, eraser, 0);
-    for (const id of [...namedSideRows(state), ...kept]) {
+    for (const id of namedSideRows(state)) {
       erasedContent(stateOfRow(await this.table.load(id), this.label), eraser);
+      await this.pause();
+    }
+    for (const { kind, id } of held) {
+      const content = stateOfRow(await kind.table.load(id), this.label);
+      erasedMessages(content, eraser, (message) => this.#held.concerns(kind, message));
       await this.pause();
     }
     if (state.history) for await (const _ of erasedChains(this, eraser, state.history)) this.#hooks.onProgress?.(0);
@@ -192,19 +184,26 @@ class Erasure implements Source {
   }
 
   /** A pass that stores its results. It follows the way of a value, so that none can move to a place that is done. */
-  async #write(eraser: Eraser, keptRows: () => Promise<readonly string[]>, note?: HistoryEntry): Promise<Findings> {
+  async #write(eraser: Eraser, note?: HistoryEntry): Promise<Findings> {
     for (const name of await eraseInbox(this.#kind, this.#id, eraser)) this.#places.push(name);
+    for (const kind of this.#held.open) await this.#eraseHeld(eraser, kind);
     const erased = await this.#eraseRow(eraser, note);
     const hasChangedPages = await this.#eraseSideRows(eraser, namedSideRows(erased));
     // The owner may have loaded the side rows in between. A further write makes it load them again.
     if (hasChangedPages) await this.#eraseRow(eraser);
-    await this.#eraseSideRows(eraser, await keptRows());
+    // A message may have become a dead letter meanwhile.
+    for (const kind of this.#held.open) await this.#eraseHeld(eraser, kind);
     if (erased.actor && erased.history) await this.#eraseHistory(eraser, erased.history);
     return eraser.findings;
   }
 
   /** Returns why `plan` has stored nothing, or `changed`. */
-  async #change(eraser: Eraser, id: string, plan: (row: EntityRow, now: number) => RowEdit | 'unchanged' | 'outdated') {
+  async #change(
+    eraser: Eraser,
+    id: string,
+    plan: (row: EntityRow, now: number) => RowEdit | 'unchanged' | 'outdated',
+    editor = this.#editor,
+  ) {
     this.#hooks.onProgress?.(this.#records.size);
     let hits: readonly string[] = [];
     const countedPlan = (row: EntityRow, now: number) => {
@@ -212,7 +211,7 @@ class Erasure implements Source {
       hits = changes;
       return edit;
     };
-    const outcome = await this.#editor.change(id, countedPlan, { maxTries: MAX_TRIES });
+    const outcome = await editor.change(id, countedPlan, { maxTries: MAX_TRIES });
     if (outcome === 'changed') for (const name of hits) this.#places.push(name);
     return outcome;
   }
@@ -254,6 +253,25 @@ class Erasure implements Source {
     return hasChanged;
   }
 
+  /** Erases the messages that a kind holds. Their senders keep all other values. */
+  async #eraseHeld(eraser: Eraser, kind: HoldingKind): Promise<void> {
+    const editor = rowEditor(kind);
+    const plan = (row: EntityRow) => {
+      const content = stateOfRow(row, this.label);
+      const erased = erasedMessages(content, eraser, (message) => this.#held.concerns(kind, message));
+      // An owner loads changed pages only after a write of the row that names them.
+      return erased === content && !content.pages?.length ? 'unchanged' : editWith(row, packBytes(erased));
+    };
+    for (const id of await this.#held.rowsOf(kind)) {
+      await this.#change(eraser, id, plan, editor);
+      await this.pause();
+    }
+    if (!this.#held.sending.has(kind.name)) return;
+    // An owner delivers unsent messages from its memory.
+    kind.revalidate?.();
+    await editor.announce();
+  }
+
   async #eraseHistory(eraser: Eraser, { first, oldestAt, next }: HistoryMark): Promise<void> {
     for await (const records of erasedBatches(this, eraser, { first, next })) {
       const put = records.map(({ row }) => row);
@@ -288,5 +306,9 @@ export async function eraseStored(kind: EditedKind, id: string, options: EraseOp
     throw entityInvalidError('option copies', "give 'erase' or 'keep'");
   const erased = [...new Set(fields)];
   const caller = by === undefined ? undefined : unpackBytes(packCaller(kind.name, by));
-  return new Erasure(kind, id, { fields: erased, copies }, hooks).run({ kind: 'start', by: caller, erased });
+  // An app may open a kind at any time, and a table of an exclusive store must not be open twice.
+  const mayOpen = !(hooks.openKinds && kind.access.store.isExclusive);
+  return withKinds(kind, hooks.openKinds ?? [kind], mayOpen, (kinds) =>
+    new Erasure(kind, id, { fields: erased, copies }, hooks, kinds).run({ kind: 'start', by: caller, erased }),
+  );
 }

@@ -111,6 +111,22 @@ export function erasedInboxRow(row: InboxRow, eraser: Eraser): InboxRow {
   });
 }
 
+/** Erases the messages that pass `concerns`, and nothing else in their row. */
+export function erasedMessages(content: RowContent, eraser: Eraser, concerns: (message: OutboxMessage) => boolean) {
+  const erased = (message: OutboxMessage, from = message.from) => {
+    if (!concerns({ ...message, ...(from && { from }) })) return message;
+    const result = changed(message, messageValues(packedBy(eraser)));
+    eraser.inspect(packBytes([from, result]));
+    return result;
+  };
+  const all = (messages: readonly OutboxMessage[]) => mapItems(messages, (message) => erased(message));
+  return changed(content, {
+    outbox: all,
+    page: (page) => changed(page, { messages: all }),
+    kept: (kept) => changed(kept, { message: (message) => erased(message, kept.from) }),
+  });
+}
+
 /** Erases an entity's row or one of its side rows, except for the kept answers. */
 export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
   const { data, copies, cutError } = eraser;
@@ -128,6 +144,5 @@ export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
     dropped: each({ fields: data('context') }),
     droppedFields: data('context'),
     page: (page) => changed(page, { messages: each(message) }),
-    kept: (kept) => changed(kept, { message: (own) => changed(own, message) }),
   });
 }

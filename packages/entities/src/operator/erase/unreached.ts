@@ -1,10 +1,11 @@
 import type { Findings } from './eraser.ts';
+import type { HeldMessages } from './held-messages.ts';
 
 const ALWAYS = [
   'backups and exports',
   "the database's log and old pages, or Raft's log and snapshots",
   'traces and log lines',
-  'other entities, and the messages that they hold',
+  'other entities, and the messages that they keep in another store',
 ];
 
 export const listOf = (names: Iterable<string>): string =>
@@ -17,6 +18,7 @@ export const listOf = (names: Iterable<string>): string =>
 export function unreachedPlaces(
   findings: Findings,
   formerNames: ReadonlySet<string>,
+  { unreadable, sending, closed }: Pick<HeldMessages, 'unreadable' | 'sending' | 'closed'>,
   { hasOldFields, hasOldKeys, hasOldVersions }: Record<'hasOldFields' | 'hasOldKeys' | 'hasOldVersions', boolean>,
 ): string[] {
   const { hasLeftTexts, withShortValues, withKeys, withCopies, withOwnId, redacted } = findings;
@@ -37,6 +39,11 @@ export function unreachedPlaces(
     hasOldKeys && 'the hashes of the events of older idempotency keys, until these expire',
     hasOldFields &&
       'the values that the option fields has computed for lists; call migrateAll in the app to renew them',
+    !!closed?.length && `the messages of the kinds ${listOf(closed)}, which are not open on this instance`,
+    unreadable.size > 0 && `the messages in unreadable rows of the kinds ${listOf(unreadable)}`,
+    sending.size > 0 &&
+      `a message of the kinds ${listOf(sending)} that a host was just delivering; erase again once it has arrived`,
     ...ALWAYS,
+    !closed && 'the messages of any kind that is not open on this instance',
   ].filter((text) => typeof text === 'string');
 }

@@ -1,6 +1,8 @@
 import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import type { ListsKinds } from '../../contract/kinds.ts';
 import type { EntityStore, EntityTable, StorePart } from '../../contract/store.ts';
 import { checkDiskSpace } from '../../table/full-disk.ts';
 import { dumpTables } from '../sorted/dump.ts';
@@ -24,7 +26,12 @@ import { planCommit } from '../sorted/rows.ts';
 import { clearOldSnapshots, storageTableOf } from '../sorted/storage-tables.ts';
 
 /** Stores entities in the system's own storage, for one process. */
-export const localStore = (): EntityStore => ({ isExclusive: true, open, dump, restore });
+export function localStore(): EntityStore {
+  const store: EntityStore & ListsKinds = { isExclusive: true, open, dump, restore, kinds };
+  return store;
+}
+
+const kinds: ListsKinds['kinds'] = (system) => internalsOf(system).host.storage.tableNames && localKinds(system);
 
 /** Returns the stored number of shards. A new table gets `wanted`. */
 async function shardsOf(system: System, name: string, wanted: number): Promise<number> {

@@ -2,6 +2,7 @@ import { checkNodeOptions } from '@synod/protocol/internal/host';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
+import type { ListsKinds } from '../../contract/kinds.ts';
 import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
 import { attached } from '../../shared/attached.ts';
@@ -53,7 +54,7 @@ const TRANSPORT_ADVICE =
   ' If the instances share only their database, give the system of each the transport createPostgresTransport({ cluster, pool }) of synod/entities/postgres, with the same cluster.';
 
 /** What entities read of this store beyond its public type. */
-interface Extras {
+interface Extras extends ListsKinds {
   readonly hasInbox: true;
   readonly transportAdvice: string;
 }
@@ -100,6 +101,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
   return {
     hasInbox: true,
     transportAdvice: TRANSPORT_ADVICE,
+    kinds: () => database.query<string>(`SELECT to_json(name) FROM ${database.schema}.entity_sets`),
     dump: (system) => dumpPostgres(database, system) as AsyncIterable<StorePart>,
     restore: (system, dumped) => restorePostgres(database, system, dumped),
     async open({ system, name, shards, onReset }) {
