@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { assign, createMachine, forwardTo, fromCallback, sendTo } from 'xstate';
+import { assign, createMachine, emit, enqueueActions, forwardTo, fromCallback, sendParent, sendTo } from 'xstate';
 import { outcomeOfStep } from '../src/host/internal.ts';
 import { start } from './compile/hosted.ts';
 
@@ -12,13 +12,22 @@ const forwarding = (src: object, ...actions: unknown[]) =>
   } as never);
 const mirroring = (src: object, ...actions: unknown[]) =>
   createMachine({
-    invoke: { id: 'child', src, onSnapshot: { actions: assign({}) } },
+    invoke: { id: 'child', src, onSnapshot: { actions: [assign({}), emit({ type: 'changed' }), () => {}] } },
     on: { CREDIT: { actions: [forwardTo('child'), ...actions] }, COUNT: { actions: assign({}) } },
   } as never);
 
 it.each([
   ['whose guard refuses it', forwarding(frozen), ['isOpen']],
   ['that is mirrored by onSnapshot, and whose guard refuses it', mirroring(frozen), ['isOpen']],
+  ['below two that have onSnapshot', mirroring(mirroring(frozen)), ['isOpen']],
+  [
+    'that gets it from enqueueActions',
+    createMachine({
+      invoke: { id: 'child', src: frozen },
+      on: { CREDIT: { actions: enqueueActions(({ event, enqueue }) => enqueue.sendTo('child', event)) } },
+    }),
+    ['isOpen'],
+  ],
   ['that does not know it', forwarding(createMachine({})), []],
   ['that passes it to a child which refuses it', forwarding(forwarding(frozen)), ['isOpen']],
 ])('an event for a child %s is refused', (_, machine, guards) => {
@@ -27,6 +36,7 @@ it.each([
 
 it.each([
   ['the child takes it', forwarding(wallet({ actions: assign({}) }))],
+  ['the child only replies', forwarding(wallet({ actions: sendParent({ type: 'NOTED' }) }))],
   ['a callback gets it', forwarding(fromCallback(() => {}))],
   ['the parent assigns too', forwarding(frozen, assign({}))],
   ['the parent acts too', forwarding(frozen, () => {})],

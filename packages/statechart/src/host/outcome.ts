@@ -1,5 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
 import { guardName } from '../chart.ts';
+import { kindOfAction, resolveAction } from '../live/needs-actor.ts';
 import { isSnapshotEvent, type StepTransaction, type StepTrigger } from './transaction.ts';
 
 /**
@@ -44,33 +45,35 @@ export function outcomeOfEvent(
   return { taken: false, guards: [...guards] };
 }
 
-/**
- * The outcome at the children, if the step has done nothing but pass its event on, and no child has taken it.
- * XState calls `onSnapshot` even then, so its changes do not count. Undefined for all other steps.
- */
-function refusalByChildren(step: StepTransaction): EventOutcome | undefined {
-  const [first] = step.triggers;
-  if (!first?.sent || (step.hadChanged ?? step.hasChanged) || step.effects.length + step.emitted.length > 0)
-    return undefined;
+/** Whether the transitions of a trigger have no target, and no action but one `sendTo` for each of `count` events. */
+function onlySends({ before, selected = [] }: StepTrigger, count: number): boolean {
+  const { machine } = before as AnyMachineSnapshot;
+  const actions = selected.flatMap((each) => each.actions);
+  const isSend = (action: unknown) => kindOfAction(resolveAction(machine, action)) === 'xstate.sendTo';
+  return selected.every(({ target }) => !target) && actions.length === count && actions.every(isSend);
+}
+
+/** An actor that only passes an event on has the outcome at its children. In an idle step, nothing else has happened. */
+function outcomeOfTrigger(trigger: StepTrigger, isIdle: () => boolean): EventOutcome | undefined {
+  const { target, before, event, selected, sent: all } = trigger;
+  const own = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
+  if (!own?.taken || !all) return own;
+  // XState tells a parent's `onSnapshot` even of an event that has changed nothing.
+  const sent = all.filter((each) => !isSnapshotEvent(each.event));
+  if (sent.length === 0 || sent.some((each) => each.target._parent !== target)) return own;
+  if (!onlySends(trigger, sent.length) && !isIdle()) return own;
   const guards = new Set<string>();
-  for (const { before, event, selected } of lastReceiversOf(first)) {
-    // A child that has ended selects nothing. Nor does an actor that was busy, and has handled the event later.
-    if (!selected && step.hasChanged) return undefined;
-    const outcome = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
-    if (outcome?.taken) return undefined;
+  for (const each of sent) {
+    const outcome = outcomeOfTrigger(each, isIdle);
+    // A child that has ended, or that is no machine, selects nothing.
+    if (outcome ? outcome.taken : each.target._snapshot !== each.before) return own;
     for (const guard of outcome?.guards ?? []) guards.add(guard);
   }
   return { taken: false, guards: [...guards] };
 }
 
-function lastReceiversOf(trigger: StepTrigger): readonly StepTrigger[] {
-  const sent = trigger.sent?.filter(({ event }) => !isSnapshotEvent(event)) ?? [];
-  return sent.length > 0 ? sent.flatMap(lastReceiversOf) : [trigger];
-}
-
 /** The outcome of a step's first event, if an actor has handled that. Call it before a host marks the step as dirty. */
 export function outcomeOfStep(step: StepTransaction): EventOutcome | undefined {
   const [first] = step.triggers;
-  const own = first?.selected && outcomeOfEvent(first.before as AnyMachineSnapshot, first.event, first.selected);
-  return (own?.taken && refusalByChildren(step)) || own;
+  return first && outcomeOfTrigger(first, () => !step.hasChanged && step.effects.length + step.emitted.length === 0);
 }

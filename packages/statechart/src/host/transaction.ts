@@ -42,8 +42,6 @@ export class StepTransaction {
   trigger: StepTrigger | undefined;
   /** The event that a stored machine has got from outside. */
   outsideEvent: EventObject | undefined;
-  /** Whether the step had changed anything when the first event for an `onSnapshot` was sent. */
-  hadChanged: boolean | undefined;
   readonly effects: DeferredEffect[] = [];
   /** The actors that this step stops. With deferred effects, some of them still run. */
   readonly stopped: InternalActor[] = [];
@@ -85,7 +83,6 @@ export class StepTransaction {
   /** Lets an actor of the machine handle an event. */
   deliver(target: InternalActor, event: EventObject): void {
     const outer = this.trigger;
-    if (isSnapshotEvent(event)) this.hadChanged ??= this.hasChanged;
     this.touch(target);
     if (!hasEffects(target)) {
       this.trigger = { target, event, before: target._snapshot, selected: undefined, sent: undefined };

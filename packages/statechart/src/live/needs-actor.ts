@@ -123,16 +123,16 @@ function* nodesOf(node: Node): Generator<Node> {
 function* actionsOf(machine: AnyStateMachine, node: Node): Generator<[written: unknown, resolved: unknown]> {
   const definitions = [...node.transitions.values()].flat().concat(node.always ?? [], node.initial ?? []);
   const written = [...node.entry, ...node.exit, ...definitions.flatMap(({ actions }) => actions)];
-  for (const action of written) yield [action, resolve(machine, action)];
+  for (const action of written) yield [action, resolveAction(machine, action)];
 }
 
-function resolve(machine: AnyStateMachine, action: unknown): unknown {
+export function resolveAction(machine: AnyStateMachine, action: unknown): unknown {
   if (typeof action === 'function') return action;
   return machine.implementations.actions[typeof action === 'string' ? action : (action as { type: string }).type];
 }
 
 /** Returns the type of a built-in action, or undefined for a custom or missing one. */
-const kindOfAction = (resolved: unknown): string | undefined =>
+export const kindOfAction = (resolved: unknown): string | undefined =>
   typeof resolved === 'function' && 'resolve' in resolved ? (resolved as unknown as { type: string }).type : undefined;
 
 const nameOfLogic = ({ id, src }: Node['invoke'][number]): string =>
