@@ -98,7 +98,14 @@ describe.each([asEntity, asRow, asPersisted])('%o', (open) => {
     expect((await send({ type: 'PING' })).context).toEqual({ cents: 100 });
   });
 
-  test.each([{ event: { SPEND } }, { inputs: SPEND }])('refuses schemas under a misspelt key', async (schemas) => {
+  const misplaced = [
+    { event: { SPEND } },
+    { inputs: SPEND },
+    { events: { SPEND: SPEND.entries } },
+    { input: SPEND.entries },
+  ];
+
+  test.each(misplaced)('refuses schemas that would check nothing', async (schemas) => {
     await expect(open(cardWith(schemas))).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
   });
 

@@ -34,7 +34,7 @@ export class ArgumentSchemas {
 
   /** Undefined if the machine has none. XState lets `schemas` hold anything, such as the JSON Schemas of an editor. */
   static of({ schemas }: AnyStateMachine, reporting: Reporting): ArgumentSchemas | undefined {
-    checkKeys(Object(schemas));
+    checkPlaces(Object(schemas));
     const { input, events } = Object(schemas);
     const entries = isSchema(events) ? [['*', events]] : Object.entries(events ?? {});
     const own = new Map(entries.filter(([, schema]) => isSchema(schema)) as [string, Schema][]);
@@ -98,14 +98,21 @@ export class ArgumentSchemas {
 
 const isSchema = (value: unknown): value is Schema => typeof Object(value)['~standard']?.validate === 'function';
 
-/** @throws SynodError `OPTION_UNKNOWN` for schemas that would check nothing, because their key is misspelt. */
-function checkKeys(schemas: object): void {
+const holdsSchemas = (value: unknown): boolean => !isSchema(value) && Object.values(Object(value)).some(isSchema);
+
+/** @throws SynodError `OPTION_UNKNOWN` for schemas that would check nothing, because they are in the wrong place. */
+function checkPlaces(schemas: { readonly events?: unknown; readonly input?: unknown }): void {
+  const refuse = (path: string, advice: string) => {
+    throw new SynodError('OPTION_UNKNOWN', `The schemas in "schemas.${path}" would check nothing; ${advice}.`);
+  };
   const missing = ['events', 'input'].filter((name) => !(name in schemas));
   for (const [key, value] of Object.entries(schemas)) {
     const meant = misspeltName(key, missing);
-    if (meant && (isSchema(value) || Object.values(Object(value)).some(isSchema)))
-      throw new SynodError('OPTION_UNKNOWN', `setup has no option "schemas.${key}"; the closest name is "${meant}".`);
+    if (meant && (isSchema(value) || holdsSchemas(value))) refuse(key, `the closest name is "${meant}"`);
   }
+  const events = isSchema(schemas.events) ? [] : Object.entries(Object(schemas.events));
+  for (const [path, value] of [['input', schemas.input], ...events.map(([type, each]) => [`events.${type}`, each])])
+    if (holdsSchemas(value)) refuse(`${path}`, 'give one schema for the whole object, such as z.object({ … })');
 }
 
 /** The output of a schema, with the type and the hidden fields of its event, such as the caller. */
