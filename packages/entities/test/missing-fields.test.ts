@@ -13,7 +13,7 @@ import {
   fromPromise,
   setup,
 } from 'xstate';
-import { entities } from '../src/index.ts';
+import { entities, sendToEntity } from '../src/index.ts';
 
 type Account = Record<string, number>;
 type Args = { context: { cents: number; fee: number } };
@@ -46,6 +46,16 @@ const account = (more: (input: Account) => object): AnyStateMachine =>
         TAX: { actions: assign({ cents: ({ context }) => context.cents * context.rates.vat }) },
         QUEUE: {
           actions: enqueueActions(({ context, enqueue }) => enqueue.assign({ cents: context.cents - context.fee })),
+        },
+        TELL: {
+          actions: enqueueActions(({ context, enqueue }) =>
+            enqueue.emit({ type: 'due', cents: 1 - context.fee } as never),
+          ),
+        },
+        RELAY: {
+          actions: enqueueActions(({ context, enqueue }) =>
+            enqueue(sendToEntity('bank', '1', { type: 'due', cents: 1 - context.fee })),
+          ),
         },
         READ: { actions: assign({ share: ({ context }) => (context.fee ?? 0) / (context.fee ?? 0) }) },
         TOUCH: { actions: assign(({ context }) => ({ ...context })) },
@@ -108,7 +118,7 @@ function restarting(open: (system: System, machine: AnyStateMachine, versions?: 
 }
 
 describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field', (_, host) => {
-  test.each(['CHARGE', 'BILL', 'QUEUE', 'SET', 'PAY'])(
+  test.each(['CHARGE', 'BILL', 'QUEUE', 'SET', 'PAY', 'TELL', 'RELAY'])(
     'stores no NaN for %s, and goes on after a migration',
     async (type) => {
       const open = host();

@@ -114,6 +114,7 @@ describe.each([
         'a spread',
         (field, input) => ({ plan: input.plan, quota: quotaOf(input), [field]: true, ...Object(input.meta) }),
       ],
+      ['a clone of the input', (field, input) => ({ owner: structuredClone(input).owner, [field]: true })],
       ['a schema', parsed],
     ])('waits for a renaming beside %s, until a migration sets the field', async (_, contextOf) => {
       const before = note(({ input }: Given) => contextOf('hidden', input));
@@ -133,6 +134,20 @@ describe.each([
       const bank = { kind: 'bank' };
       expect(await upgrade(machine, machine, {}, card, bank)).toEqual({ ...card, last4: '1234' });
       expect(await upgrade(machine, machine, { version: 2 }, bank, card)).toEqual({ ...bank, iban: 'DE00' });
+    });
+
+    test('goes on after a step has changed the value that chose its fields', async () => {
+      const release = () =>
+        note(
+          ({ input }: Given) => {
+            const plan = v.parse(v.picklist(['free', 'pro']), input.plan);
+            return plan === 'pro' ? { plan, seats: 1 } : { plan, trialDays: 30 };
+          },
+          { actions: assign({ plan: 'free' }) },
+        );
+      const pro = { plan: 'pro' };
+      for (const versions of [{}, { version: 2 }])
+        expect(await upgrade(release(), release(), versions, pro, pro)).toEqual({ plan: 'free', seats: 1 });
     });
 
     test('goes on if a spread now copies a field', async () => {
@@ -157,6 +172,7 @@ describe.each([
 
     test.each([
       ['hidden', ({ owner, look }: Note) => ({ owner, look })],
+      ['hidden', ({ hidden, ...rest }: Note) => ({ ...rest, hiden: hidden })],
       ['look.dark', (old: Note) => ({ ...old, look: { font: 'serif' } })],
     ])('waits for %s, unless drops names it', async (field, context) => {
       await expect(upgrade(machine, machine, to2({ context }))).rejects.toThrow(`drops ${field};`);

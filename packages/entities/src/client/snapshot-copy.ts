@@ -36,7 +36,7 @@ function isRenamed({ machine, version }: EntitySettings, stored: StoredSnapshot)
   const { initialFields, error, readable: [storedBy = version] = [] } = stored;
   // An entity that does not fit its owner's machine is unmigrated.
   if (storedBy < version) return false;
-  const names = initialFieldNamesFor(machine, stored.context);
+  const names = initialFieldNamesFor(machine, stored.context, initialFields);
   if (!hasOtherFields(initialFields, names)) return false;
   if (storedBy === version && error !== undefined && isMismatch(error)) return false;
   const own = names.map(pathOfName);
@@ -134,7 +134,7 @@ export class SnapshotCopy {
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
     const isForeign = () =>
-      initialFieldNamesFor(this.#settings.machine, this.#stored.context).some(
+      initialFieldNamesFor(this.#settings.machine, this.#stored.context, this.#stored.initialFields).some(
         (name) => hasFieldAt(this.context, pathOfName(name)) === false,
       );
     return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign());

@@ -46,7 +46,7 @@ const ignore = (): void => {};
 export const hasFormerFields = (
   machine: EntitySettings['machine'],
   { initialFields, snapshot }: ActorRecord,
-): boolean => hasOtherFields(initialFields?.[''], initialFieldNamesFor(machine, snapshot.context));
+): boolean => hasOtherFields(initialFields?.[''], initialFieldNamesFor(machine, snapshot.context, initialFields?.['']));
 
 function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): boolean {
   if (versionOf(actor) !== version) return versionOf(actor) < version;

@@ -1,12 +1,12 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import type { AssignSource } from '../compile/contexts.ts';
-import { SynodError } from '../errors.ts';
+import { SynodError, unlessThrown } from '../errors.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
-import { checkComputed, checkPassed, countNaN } from './missing-fields.ts';
+import { checkComputed, checkPassed, lacksFields } from './missing-fields.ts';
 import { createPlaceholder } from './placeholder.ts';
 import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
@@ -82,11 +82,9 @@ function hookAction(given: unknown): void {
     if (collect) {
       const result = resolveEnqueuing(collect, resolveWith, snapshot.machine, scope.system);
       keeper.noteRead(actor);
-      const assigned = assignedBy(result);
-      // The check reads the context, which the keeper would take for a use by the machine.
-      if (countNaN(assigned) > 0)
-        checkComputed(snapshot.machine, snapshot.context, assigned, (context) =>
-          assignedBy(resolve(scope, snapshot, { ...args, context }, params, options, extra)),
+      if (lacksFields(snapshot.machine, snapshot.context))
+        checkComputed(snapshot.machine, snapshot.context, computedBy(result, args), (context) =>
+          computedBy(resolve(scope, snapshot, { ...args, context }, params, options, extra), { ...args, context }),
         );
       return result;
     }
@@ -114,9 +112,13 @@ function checkAssign({ self, system }: AnyActorScope, source: AssignSource, befo
   );
 }
 
-/** The values that `enqueueActions` has already computed for its `assign` actions. */
-const assignedBy = ([, , enqueued = []]: Resolution): object =>
-  Object.assign({}, ...enqueued.map((action) => Object(action).assignment));
+/** The values that `enqueueActions` has computed: those of its `assign` actions, and those that it passes on. */
+function computedBy([, , enqueued = []]: Resolution, args: object): object {
+  const actions = enqueued.map(Object);
+  const evaluate = (part: unknown) => (typeof part === 'function' ? unlessThrown(() => part(args)) : part);
+  const passed = actions.map(({ params, input, event }) => [params, input, event].map(evaluate));
+  return Object.assign({ ' passed': passed }, ...actions.map(({ assignment }) => assignment));
+}
 
 function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): object | undefined {
   if (typeof assignment === 'function') return assignment(...args) as object | undefined;

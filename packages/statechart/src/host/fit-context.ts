@@ -4,17 +4,11 @@ import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
-import {
-  type FormerFields,
-  fieldAt,
-  hasFieldAt,
-  hasOtherFields,
-  initialContextFor,
-  pathOfName,
-} from './initial-fields.ts';
+import { type FormerFields, fieldAt, hasFieldAt, hasOtherFields, pathOfName } from './initial-fields.ts';
 import { isStillMade } from './input-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import { newFieldsOf, withInitialValues } from './new-fields.ts';
+import { initialContextFor } from './own-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import type { SnapshotRecord } from './record.ts';
 import { comparablePaths, describeRenaming, forgottenAmong, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
@@ -40,7 +34,7 @@ export function fitContext(
 } {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
-  const initial = initialContextFor(machine, snapshot.context);
+  const initial = initialContextFor(machine, snapshot.context, formerFields.names ?? []);
   const hasChanged = hasOtherFields(formerFields.names, initial.names);
   const former = comparablePaths(formerFields.names ?? [], initial.names);
   const left = leftFieldsIn(snapshot.context, former, initial.whole).filter(
@@ -64,7 +58,8 @@ export function fitContext(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );
   const lacking = held.filter((field) => hasFieldAt(context, field) === false);
-  const lost = reset.length > 0 ? reset : forgottenAmong(lacking, original, migrations);
+  const lost =
+    reset.length > 0 ? reset : forgottenAmong(lacking, original, context, initial.names.map(pathOfName), migrations);
   if (lost.length > 0)
     throw new Error(
       `"context" of a migration drops ${lost.join(', ')}; return the whole context, or name that in "drops"`,

@@ -1,8 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
-import { StorageDecoder } from './decoder.ts';
-import { fieldsForOwnInput } from './own-input.ts';
-import { type ContextFactory, contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
+import { contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
 import type { ActorIdPath, ActorRecord, SnapshotRecord } from './record.ts';
 
 // A record has the names of the context fields with which its machines begin, so that a restore sees a change.
@@ -38,7 +36,7 @@ export const isSpreadName = (name: string): boolean => name.startsWith(SPREAD);
 
 export const pathOfName = (name: string): string => (isSpreadName(name) ? name.slice(SPREAD.length) : name);
 
-interface InitialContext {
+export interface InitialContext {
   readonly context: unknown;
   /** It also has the fields that come from the input with a spread, as far as `inputSchema` shows them. */
   readonly whole: unknown;
@@ -86,39 +84,6 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
   }
   return initial;
 }
-
-/** The keys of a context may be data, so their combinations have no end. */
-const MAX_SHAPES = 256;
-
-const byShape = new WeakMap<InitialContext, Map<string, InitialContext>>();
-
-/**
- * As `initialContextOf`, but a function that throws on a placeholder gets an actor's `context`, as `decode` returns it.
- * That shows only top-level fields. Contexts with the same keys share the result, which has none of their values.
- */
-export function initialContextFor(
-  machine: AnyStateMachine,
-  context: unknown,
-  decode = (given: unknown) => given,
-): InitialContext {
-  const initial = initialContextOf(machine);
-  if (initial.context || initial === NO_CONTEXT) return initial;
-  const shapes = byShape.get(initial) ?? new Map<string, InitialContext>();
-  const shape = Object.keys(Object(context)).join();
-  let result = shapes.get(shape);
-  if (!result) {
-    const own = fieldsForOwnInput(machine.config.context as ContextFactory, Object(decode(context)));
-    const fields = own && Object.fromEntries(own.names.map((name) => [name, null]));
-    result = own ? { ...initial, ...own, context: fields, whole: fields } : initial;
-    if (shapes.size === MAX_SHAPES) shapes.clear();
-    byShape.set(initial, shapes.set(shape, result));
-  }
-  return result;
-}
-
-/** The initial fields of a machine for a context in its stored form. */
-export const initialFieldNamesFor = (machine: AnyStateMachine, stored: unknown): readonly string[] =>
-  initialContextFor(machine, stored, (given) => new StorageDecoder().value(given, [])).names;
 
 /** The key in `initialFields` for the child with the logic `src` of the actor with the key `parent`. */
 export const logicKeyOf = (parent: string, src: string): string => `${parent}/${src}`;

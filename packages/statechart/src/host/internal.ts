@@ -22,7 +22,6 @@ export {
   hasFieldAt,
   hasOtherFields,
   initialContextOf,
-  initialFieldNamesFor,
   pathOfName,
 } from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
@@ -63,6 +62,7 @@ export {
   type Versions,
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent, outcomeOfStep } from './outcome.ts';
+export { initialFieldNamesFor } from './own-fields.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
 export { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';

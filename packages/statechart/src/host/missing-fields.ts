@@ -4,15 +4,16 @@ import { SynodError, unlessThrown } from '../errors.ts';
 import { isMap } from '../realms.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import { without } from './context-parts.ts';
-import { hasFieldAt, initialContextFor, isSpreadName, pathOfName } from './initial-fields.ts';
+import { hasFieldAt, isSpreadName, pathOfName } from './initial-fields.ts';
 import { isRequiredInput } from './input-fields.ts';
 import { withInitialValues } from './new-fields.ts';
+import { initialContextFor } from './own-fields.ts';
 import { isActor } from './storable.ts';
 
 // A restore cannot fill in each new field. The machine may expect that, but not if it then computes NaN from it.
 
 /** Counts each NaN and each invalid date in a value. */
-export function countNaN(value: unknown, seen = new Set<object>()): number {
+function countNaN(value: unknown, seen = new Set<object>()): number {
   if (typeof value !== 'object' || value === null) return Number(Number.isNaN(value));
   if (isDate(value)) return Number(Number.isNaN(+value));
   if (seen.has(value) || ArrayBuffer.isView(value) || isActor(value)) return 0;
@@ -26,6 +27,9 @@ const lackingIn = (machine: AnyStateMachine, context: object): readonly string[]
   typeof machine.config.context === 'function'
     ? initialContextFor(machine, context).names.filter((name) => hasFieldAt(context, pathOfName(name)) === false)
     : [];
+
+export const lacksFields = (machine: AnyStateMachine, context: object): boolean =>
+  lackingIn(machine, context).length > 0;
 
 type Compute = (context: unknown) => unknown;
 

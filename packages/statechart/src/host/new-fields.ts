@@ -6,12 +6,12 @@ import {
   type FormerFields,
   fieldAt,
   hasFieldAt,
-  initialContextFor,
   initialContextOf,
   isSpreadName,
   pathOfName,
 } from './initial-fields.ts';
 import { inputDefaultOf } from './input-fields.ts';
+import { initialContextFor } from './own-fields.ts';
 import type { ContextFactory } from './placeholder.ts';
 
 // Gives a stored context the initial values of the fields that its machine has gained.

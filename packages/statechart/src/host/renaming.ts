@@ -79,6 +79,20 @@ export function describeRenaming(change: FieldChange): string | undefined {
   return `the context field ${old} has gone, and ${added} has appeared; set ${added} in "context" of a migration, or name ${old} in "drops" if they are unrelated`;
 }
 
-/** Those of the `lacking` fields that the migrations have forgotten: they neither drop them nor convert them. */
-export const forgottenAmong = (lacking: readonly string[], stored: () => unknown, migrations: readonly Migration[]) =>
-  lacking.filter((field) => !isDropped(field, migrations) && !isConverted(field, { stored: stored(), migrations }));
+/**
+ * Those of the `lacking` fields that the migrations have forgotten: they neither drop them nor convert them.
+ * A conversion does not count if the `migrated` context has gained a field that is not among the `initial` ones.
+ */
+export function forgottenAmong(
+  lacking: readonly string[],
+  original: () => unknown,
+  migrated: unknown,
+  initial: readonly string[],
+  migrations: readonly Migration[],
+): string[] {
+  const kept = lacking.filter((field) => !isDropped(field, migrations));
+  if (kept.length === 0) return kept;
+  const stored = original();
+  const hasStray = Object.keys(Object(migrated)).some((key) => !(key in Object(stored) || initial.includes(key)));
+  return kept.filter((field) => hasStray || !isConverted(field, { stored, migrations }));
+}

@@ -28,6 +28,7 @@ import {
   migrationsFrom,
   type Versions,
 } from './migration.ts';
+import { initialContextOfActor } from './own-fields.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
@@ -121,6 +122,8 @@ interface RestorePlan {
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
   readonly addedFields?: readonly string[];
+  /** The initial fields that the record has for a machine. */
+  readonly formerNames?: readonly string[];
   defaults?: readonly string[];
 }
 
@@ -199,6 +202,8 @@ class Restoration implements RestoreResult {
     if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
     if (this.#unconverted) throw new UnconvertedError(this.#unconverted);
+    for (const { actor, plan } of this.#actors.values())
+      if (plan.formerNames) initialContextOfActor(actor, actor._snapshot as AnyMachineSnapshot, plan.formerNames);
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -302,7 +307,17 @@ class Restoration implements RestoreResult {
       children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
     }
     const { migrations } = fitting;
-    return { path, owner, children, migrations, timers, delays, invokes, addedFields };
+    return {
+      path,
+      owner,
+      children,
+      migrations,
+      timers,
+      delays,
+      invokes,
+      addedFields,
+      formerNames: formerFields.names ?? [],
+    };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {

@@ -2,9 +2,10 @@ import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { handlesEvent } from './fit-names.ts';
-import { initialContextFor, logicKeyOf } from './initial-fields.ts';
+import { logicKeyOf } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
+import { initialContextOfActor } from './own-fields.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
@@ -127,7 +128,7 @@ class Saving {
     this.#places.set(actor, place);
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
-    const { names: fields, reads } = initialContextFor(snapshot.machine, snapshot.context);
+    const { names: fields, reads } = initialContextOfActor(actor, snapshot);
     if (reads.length > 0) this.#inputReads = { ...this.#inputReads, [logicKey]: reads };
     if (fields.length > 0 || typeof snapshot.machine.config.context === 'function')
       this.#initialFields = { ...this.#initialFields, [logicKey]: fields };

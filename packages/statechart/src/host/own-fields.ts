@@ -1,0 +1,86 @@
+import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { isPlainObject } from '../realms.ts';
+import { StorageDecoder } from './decoder.ts';
+import { type InitialContext, initialContextOf } from './initial-fields.ts';
+import { fieldsForOwnInput } from './own-input.ts';
+import type { ContextFactory } from './placeholder.ts';
+
+// Some functions as `context` throw on a placeholder, as `PLANS[input.plan].quota` does. Their initial fields are those
+// that they make of an actor's own context. A save and a restore must agree on these, and call the function seldom.
+
+const needsOwnInput = ({ config }: AnyStateMachine, { context }: InitialContext): boolean =>
+  !context && typeof config.context === 'function';
+
+/** The result has none of the context's values. */
+function tryOwnInput(machine: AnyStateMachine, context: unknown): InitialContext {
+  const initial = initialContextOf(machine);
+  const own = fieldsForOwnInput(machine.config.context as ContextFactory, Object(context));
+  const fields = own && Object.fromEntries(own.names.map((name) => [name, null]));
+  return own ? { ...initial, ...own, context: fields, whole: fields } : initial;
+}
+
+/** The keys of a context may be data, so their combinations have no end. */
+const MAX_SHAPES = 256;
+
+const byShape = new WeakMap<InitialContext, Map<string, InitialContext>>();
+
+/**
+ * As `initialContextOf`, for an actor's `context` as `decode` returns it. A stored one comes with its `former` names.
+ * Contexts with the same keys and names share the result. Empty names say nothing, so these share only a failure.
+ */
+export function initialContextFor(
+  machine: AnyStateMachine,
+  context: unknown,
+  former?: readonly string[],
+  decode = (given: unknown) => given,
+): InitialContext {
+  const initial = initialContextOf(machine);
+  if (!needsOwnInput(machine, initial)) return initial;
+  const shapes = byShape.get(initial) ?? new Map<string, InitialContext>();
+  const shape = JSON.stringify([Object.keys(Object(context)), former]);
+  let result = shapes.get(shape);
+  if (!result) {
+    result = tryOwnInput(machine, decode(context));
+    if (shapes.size === MAX_SHAPES) shapes.clear();
+    if (former?.length !== 0 || result === initial) byShape.set(initial, shapes.set(shape, result));
+  }
+  return result;
+}
+
+/** The initial fields of a machine for a context in its stored form. Without `former` names, it calls no function. */
+export function initialFieldNamesFor(
+  machine: AnyStateMachine,
+  stored: unknown,
+  former: readonly string[] | undefined,
+): readonly string[] {
+  const decode = (given: unknown) => new StorageDecoder().value(given, []);
+  return (former ? initialContextFor(machine, stored, former, decode) : initialContextOf(machine)).names;
+}
+
+/** The texts and booleans in a value, down to a `depth`. A function may choose its fields by them. */
+function choicesIn(value: unknown, depth: number): unknown {
+  if (depth > 0 && isPlainObject(value)) return Object.values(value).map((part) => choicesIn(part, depth - 1));
+  return typeof value === 'string' || typeof value === 'boolean' ? value : null;
+}
+
+const ofActors = new WeakMap<object, { initial: InitialContext; reads: readonly string[]; choices: string }>();
+
+/**
+ * The initial context for a running `actor`. Call it at each save, and with the `former` names after a restore.
+ * It tries the function again once a step has changed a text or a boolean that the function reads.
+ */
+export function initialContextOfActor(
+  actor: object,
+  { machine, context }: AnyMachineSnapshot,
+  former?: readonly string[],
+): InitialContext {
+  const common = initialContextOf(machine);
+  if (!needsOwnInput(machine, common)) return common;
+  const choicesAt = (keys: readonly string[]) => JSON.stringify(keys.map((key) => choicesIn(context[key], 2)));
+  const last = ofActors.get(actor);
+  if (last && last.choices === choicesAt(last.reads)) return last.initial;
+  const initial = last ? tryOwnInput(machine, context) : initialContextFor(machine, context, former);
+  const reads = last && initial === common ? last.reads : initial.reads;
+  ofActors.set(actor, { initial, reads, choices: choicesAt(reads) });
+  return initial;
+}
