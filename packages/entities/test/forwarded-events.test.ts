@@ -101,6 +101,7 @@ describe.each([asEntity, asRow, asPersisted])('%o', (open) => {
   const misplaced = [
     { event: { SPEND } },
     { inputs: SPEND },
+    { events: { spend: SPEND } },
     { events: { SPEND: SPEND.entries } },
     { input: SPEND.entries },
   ];

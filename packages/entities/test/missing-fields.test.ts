@@ -23,9 +23,11 @@ const account = (more: (input: Account) => object): AnyStateMachine =>
   createMachine(
     {
       context: ({ input }: { input: Account }) => ({ cents: input.cents, ...more(input) }),
+      output: ({ context }: Args) => context.cents - context.fee,
       initial: 'open',
       states: {
-        open: { on: { PAY: 'paying', TIP: 'tipping' } },
+        open: { on: { PAY: 'paying', TIP: 'tipping', CLOSE: 'closed' } },
+        closed: { type: 'final' },
         paying: { invoke: { src: 'bank', input: ({ context }: Args) => ({ cents: context.cents + context.fee }) } },
         tipping: {
           invoke: { src: 'bank', input: ({ context }: Args) => ({ fee: context.fee ?? 1, tip: Number('x') }) },
@@ -118,7 +120,7 @@ function restarting(open: (system: System, machine: AnyStateMachine, versions?: 
 }
 
 describe.each(Object.entries(HOSTS))('%s, with a context that lacks a new field', (_, host) => {
-  test.each(['CHARGE', 'BILL', 'QUEUE', 'SET', 'PAY', 'TELL', 'RELAY'])(
+  test.each(['CHARGE', 'BILL', 'QUEUE', 'SET', 'PAY', 'TELL', 'RELAY', 'CLOSE'])(
     'stores no NaN for %s, and goes on after a migration',
     async (type) => {
       const open = host();

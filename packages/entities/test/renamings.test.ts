@@ -124,6 +124,16 @@ describe.each([
       expect(await upgrade(before, after, to2({ context }), INPUT, INPUT)).toHaveProperty('isPrivate');
     });
 
+    test('waits for a renaming if only the JSON Schema of its input knows a key of the table', async () => {
+      const jsonSchema = { input: () => ({ type: 'object', properties: { plan: { enum: ['pro'] } } }) };
+      const schemas = { input: { '~standard': { validate: (value: unknown) => ({ value }), jsonSchema } } };
+      const machineWith = (field: string): AnyStateMachine =>
+        setup({ schemas }).createMachine({
+          context: ({ input }: Given) => ({ quota: quotaOf(input), [field]: input[field] }),
+        } as never) as never;
+      await expect(upgrade(machineWith('hidden'), machineWith('isPrivate'), {}, INPUT, INPUT)).rejects.toThrow(RENAMED);
+    });
+
     test('goes on if its fields depend on the input, whichever actor came first', async () => {
       const machine = note(({ input }: Given) => {
         if (input.kind === 'card') return { kind: input.kind, last4: '1234' };

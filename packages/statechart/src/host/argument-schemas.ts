@@ -33,8 +33,8 @@ export class ArgumentSchemas {
   readonly #reporting: Reporting;
 
   /** Undefined if the machine has none. XState lets `schemas` hold anything, such as the JSON Schemas of an editor. */
-  static of({ schemas }: AnyStateMachine, reporting: Reporting): ArgumentSchemas | undefined {
-    checkPlaces(Object(schemas));
+  static of({ schemas, events: types }: AnyStateMachine, reporting: Reporting): ArgumentSchemas | undefined {
+    checkPlaces(Object(schemas), types);
     const { input, events } = Object(schemas);
     const entries = isSchema(events) ? [['*', events]] : Object.entries(events ?? {});
     const own = new Map(entries.filter(([, schema]) => isSchema(schema)) as [string, Schema][]);
@@ -101,7 +101,7 @@ const isSchema = (value: unknown): value is Schema => typeof Object(value)['~sta
 const holdsSchemas = (value: unknown): boolean => !isSchema(value) && Object.values(Object(value)).some(isSchema);
 
 /** @throws SynodError `OPTION_UNKNOWN` for schemas that would check nothing, because they are in the wrong place. */
-function checkPlaces(schemas: { readonly events?: unknown; readonly input?: unknown }): void {
+function checkPlaces(schemas: { readonly events?: unknown; readonly input?: unknown }, types: readonly string[]): void {
   const refuse = (path: string, advice: string) => {
     throw new SynodError('OPTION_UNKNOWN', `The schemas in "schemas.${path}" would check nothing; ${advice}.`);
   };
@@ -111,6 +111,11 @@ function checkPlaces(schemas: { readonly events?: unknown; readonly input?: unkn
     if (meant && (isSchema(value) || holdsSchemas(value))) refuse(key, `the closest name is "${meant}"`);
   }
   const events = isSchema(schemas.events) ? [] : Object.entries(Object(schemas.events));
+  const unchecked = types.filter((type) => !events.some(([key]) => key === type));
+  for (const [key, value] of events) {
+    const meant = !types.includes(key) && unchecked.find((type) => type.toLowerCase() === key.toLowerCase());
+    if (meant && isSchema(value)) refuse(`events.${key}`, `the closest name is "${meant}"`);
+  }
   for (const [path, value] of [['input', schemas.input], ...events.map(([type, each]) => [`events.${type}`, each])])
     if (holdsSchemas(value)) refuse(`${path}`, 'give one schema for the whole object, such as z.object({ … })');
 }

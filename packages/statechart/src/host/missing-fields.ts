@@ -71,17 +71,19 @@ const outlineOf = (value: unknown): string =>
   JSON.stringify([countNaN(value), Object.entries(Object(value)).map(([key, part]) => [key, countNaN(part)])]);
 
 /**
- * As `checkComputed`, for the `params` of an action, the `input` of a child, or a sent event.
+ * As `checkComputed`, for the `params` of an action, the `input` of a child, a sent event, or the `output`.
  * XState does not tell which function has made the value, so this repeats each one that gives the same outline.
  */
 export function checkPassed(machine: AnyStateMachine, args: { readonly context: object }, value: unknown): void {
   const lacking = value === undefined ? [] : lackingIn(machine, args.context);
   const count = lacking.length > 0 ? countNaN(value) : 0;
   if (count === 0) return;
-  for (const { params, input, event } of actionsAndInvokesOf(machine).map(Object))
-    for (const make of [params, input, event].filter((each) => typeof each === 'function')) {
-      const compute: Compute = (context) => make({ ...args, context });
-      if (unlessThrown(() => outlineOf(compute(without(args.context, [])))) === outlineOf(value))
-        checkCause(machine, args.context, lacking, count, compute);
-    }
+  const parts = actionsAndInvokesOf(machine)
+    .map(Object)
+    .flatMap(({ params, input, event }) => [params, input, event]);
+  for (const make of [...parts, machine.root.output].filter((each) => typeof each === 'function')) {
+    const compute: Compute = (context) => make({ ...args, context });
+    if (unlessThrown(() => outlineOf(compute(without(args.context, [])))) === outlineOf(value))
+      checkCause(machine, args.context, lacking, count, compute);
+  }
 }

@@ -3,7 +3,6 @@ import { isPlainObject } from '../realms.ts';
 import { StorageDecoder } from './decoder.ts';
 import { type InitialContext, initialContextOf } from './initial-fields.ts';
 import { fieldsForOwnInput } from './own-input.ts';
-import type { ContextFactory } from './placeholder.ts';
 
 // Some functions as `context` throw on a placeholder, as `PLANS[input.plan].quota` does. Their initial fields are those
 // that they make of an actor's own context. A save and a restore must agree on these, and call the function seldom.
@@ -14,7 +13,7 @@ const needsOwnInput = ({ config }: AnyStateMachine, { context }: InitialContext)
 /** The result has none of the context's values. */
 function tryOwnInput(machine: AnyStateMachine, context: unknown): InitialContext {
   const initial = initialContextOf(machine);
-  const own = fieldsForOwnInput(machine.config.context as ContextFactory, Object(context));
+  const own = fieldsForOwnInput(machine, Object(context));
   const fields = own && Object.fromEntries(own.names.map((name) => [name, null]));
   return own ? { ...initial, ...own, context: fields, whole: fields } : initial;
 }

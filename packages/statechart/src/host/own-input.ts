@@ -1,3 +1,5 @@
+import type { AnyStateMachine } from 'xstate';
+import { unlessThrown } from '../errors.ts';
 import { copyData } from './copy-data.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { withWallClock } from './wall-clock.ts';
@@ -9,12 +11,23 @@ const MAX_STAND_INS = 32;
 
 const SPREAD_MARK = 'a field that only a spread copies';
 
+/** The first allowed value of each field of the input for which the JSON Schema of `schemas.input` has a list. */
+function listedValuesOf({ schemas }: AnyStateMachine): object {
+  const { jsonSchema } = Object(Object(Object(schemas).input)['~standard']);
+  const properties: object = unlessThrown(() => jsonSchema?.input({ target: 'draft-07' }).properties) ?? {};
+  return Object.fromEntries(
+    Object.entries(properties).flatMap(([key, field]) => (field?.enum ? [[key, field.enum[0]]] : [])),
+  );
+}
+
 /**
  * Inputs that have copies of the fields of a context, but none for a spread.
- * Any other field is a placeholder, undefined, one of the context's values (it may have had another name), or a URL.
+ * Any other field has a listed value. Or else it is a placeholder, undefined, a value of the context, which may have
+ * had another name, or a URL.
  */
-export function inputsLike(context: object, onRead?: (key: string) => void): object[] {
-  const values = Object.values(context).slice(0, MAX_STAND_INS);
+export function inputsLike(machine: AnyStateMachine, own: object, onRead?: (key: string) => void): object[] {
+  const context = { ...listedValuesOf(machine), ...own };
+  const values = Object.values(own).slice(0, MAX_STAND_INS);
   return [createPlaceholder(), undefined, ...values, 'https://a.invalid/'].map((other) => {
     const get = (_: object, key: string | symbol): unknown => {
       if (typeof key === 'symbol' || key in {} || key === 'then') return Reflect.get({}, key);
@@ -26,14 +39,15 @@ export function inputsLike(context: object, onRead?: (key: string) => void): obj
 }
 
 /** The top-level fields that a function makes of a context, and those that it reads. Undefined if it always throws. */
-export function fieldsForOwnInput(factory: ContextFactory, context: object) {
+export function fieldsForOwnInput(machine: AnyStateMachine, context: object) {
+  const factory = machine.config.context as ContextFactory;
   const reads = new Set<string>();
   const call = (input: object) =>
     withWallClock(
       () => 0,
       () => contextFor(factory, input),
     );
-  for (const input of inputsLike(context, (key) => reads.add(key))) {
+  for (const input of inputsLike(machine, context, (key) => reads.add(key))) {
     const made = call(input);
     if (made) return { names: Object.keys(made), reads: [...reads] };
   }

@@ -5,6 +5,7 @@ import { handlesEvent } from './fit-names.ts';
 import { logicKeyOf } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
+import { checkPassed } from './missing-fields.ts';
 import { initialContextOfActor } from './own-fields.ts';
 import {
   type ActorIdPath,
@@ -190,6 +191,7 @@ class Saving {
   #machine(snapshot: AnyMachineSnapshot, place: SaveLocation, prefix: string): SnapshotRecord {
     const { status, value, _nodes: nodes } = snapshot;
     checkActiveStates(this.#name, snapshot, `${prefix}value`, this.#options);
+    if (status === 'done') checkPassed(snapshot.machine, { context: snapshot.context }, snapshot.output);
     const output = this.#encoder.value(snapshot.output, `${prefix}output`);
     const error = this.#encoder.value(snapshot.error, `${prefix}error`);
     const context = this.#encoder.value(snapshot.context, `${prefix}context`);
