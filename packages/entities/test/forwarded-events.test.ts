@@ -5,7 +5,7 @@ import { storedMachine } from '@synod/stored';
 import * as v from 'valibot';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, forwardTo, setup } from 'xstate';
-import { entities } from '../src/index.ts';
+import { entities, sendToEntity } from '../src/index.ts';
 
 const SPEND = v.object({ cents: v.number(), fee: v.optional(v.number(), 1) });
 
@@ -78,6 +78,20 @@ test.each([asEntity, asRow])('%o: a request that is only passed on has the outco
   expect((await send({ type: 'SPEND', cents: 500 }, { key: 'a' })).outcome).toMatchObject({ taken: false });
   const taken = await send({ type: 'SPEND', cents: 30 });
   expect([taken.outcome, taken.context]).toEqual([{ taken: true }, { cents: 70 }]);
+});
+
+test('a sender learns that a child has refused its message, although onSnapshot has assigned the same values', async () => {
+  const system = await newSystem();
+  const wallets = await entities({ system, name: 'wallet', machine: walletWith(cardWith({})), shards: 1 });
+  const machine = setup({}).createMachine({
+    entry: sendToEntity('wallet', '1', { type: 'SPEND', cents: 500 }),
+    initial: 'waiting',
+    states: { waiting: { on: { 'entity.notTaken': 'refunded' } }, refunded: {} },
+  });
+  await wallets.get('1').create();
+  const shop = (await entities({ system, name: 'shop', machine, shards: 1 })).get('1');
+  await shop.create();
+  expect((await shop.waitFor((each) => each.matches('refunded'), { timeoutMs: 10_000 })).value).toBe('refunded');
 });
 
 describe.each([asEntity, asRow, asPersisted])('%o', (open) => {

@@ -14,11 +14,16 @@ export function rejectionOf(
   key: string | undefined,
 ): string | undefined {
   const [cause] = step.causes;
-  if (!cause?.outcome?.taken)
-    return step.hasChanged || before.createdBy === key ? 'ENTITY_MESSAGE_IN_DOUBT' : 'EVENT_NOT_TAKEN';
+  const isOther = () => createPatch(before.actor, step.record, true) !== undefined;
+  if (!cause?.outcome?.taken) {
+    // An `onSnapshot` may assign the values that the context had.
+    const hasActed = step.transaction.effects.length + step.outputs.length > 0;
+    const isUnclear = before.createdBy === key || (step.hasChanged && (hasActed || isOther()));
+    return isUnclear ? 'ENTITY_MESSAGE_IN_DOUBT' : 'EVENT_NOT_TAKEN';
+  }
   if (!step.isTakenByWildcard) return undefined;
   // A wildcard may only log an event that is unknown, or that a guard has refused.
-  const hasEffect = step.reachesOthers || createPatch(before.actor, step.record, true) !== undefined;
+  const hasEffect = step.reachesOthers || isOther();
   return hasEffect && !machine.events.includes(cause.event.type) ? undefined : 'ENTITY_MESSAGE_IN_DOUBT';
 }
 
