@@ -266,3 +266,24 @@ it('passes picked fields that become a spread beside a new constant, unless no i
   expect(await verdicts(before, after, {}, { inputs: [{ owner: 'bob' }] })).toEqual([[], []]);
   expect(await verdicts(before, after, {}, { inputs: [{ name: 'bob' }] })).toEqual(failing('owner'));
 });
+
+describe('a migration that reads a field which a context lacks', () => {
+  const config = { on: { PROMOTE: { actions: assign({ promo: 'X' }) } } };
+  const before = chart((input) => ({ owner: input.owner, hidden: false }), undefined, config);
+  const after = chart((input) => ({ owner: input.owner, hidden: false, coupon: input.coupon }), undefined, config);
+  const check = (context: (old: Any) => object) =>
+    verdicts(before, after, {}, { inputs: [{ owner: 'bob' }], ...by({ context }) });
+
+  it('fails if no old context has that field', async () => {
+    const misspelt = (old: Any) => ({ ...old, coupon: undefined, hidden: old.hiden });
+    expect(await check(misspelt)).toEqual(failing('sets "hidden" from "hiden"'));
+  });
+
+  it.each([
+    (old: Any) => ({ ...old, coupon: old.promo }),
+    (old: Any) => ({ ...old, coupon: old.coupon }),
+    (old: Any) => ({ ...old, coupon: undefined, hidden: old.legacy ?? old.hidden }),
+  ])('passes with %s', async (context) => {
+    expect(await check(context)).toEqual([[], []]);
+  });
+});

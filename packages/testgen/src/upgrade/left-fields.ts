@@ -13,6 +13,7 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyStateMachine } from 'xstate';
 import { LackingFieldError } from './lacking-fields.ts';
+import { describeMisread } from './misread-fields.ts';
 import type { NewContexts } from './new-contexts.ts';
 import { describeReachedRenaming, type ReachedChanges } from './reached-fields.ts';
 
@@ -71,10 +72,12 @@ export function leftFieldsOf(
     const left = leftFieldsIn(filled, formerFields, sample).filter(hasGone);
     const gained = gainedFieldsIn(unfilled, formerFields, own.samplePaths);
     const declared = own.declared.union(fieldsOf(before).declared);
+    const reached = changes.get(path.length > 0 ? `${actor?.src}` : '');
     const renaming =
+      describeMisread(original, migrations, reached?.former) ??
       describeRenaming({ stored: original, migrations, left, ...gained }) ??
       describeReachedRenaming(
-        changes.get(path.length > 0 ? `${actor?.src}` : '')?.filter(({ gone }) => hasGone(gone)),
+        reached?.changes.filter(({ gone }) => hasGone(gone)),
         original,
         unfilled,
         migrations,

@@ -18,8 +18,11 @@ interface Change {
   readonly appeared: readonly string[];
 }
 
-/** By the `src` of a child machine, or by '' for the root. */
-export type ReachedChanges = ReadonlyMap<string, readonly Change[]>;
+/** The changes, and the `former` paths. They are listed by the `src` of a child machine, or by '' for the root. */
+export type ReachedChanges = ReadonlyMap<
+  string,
+  { readonly changes: readonly Change[]; readonly former: ReadonlySet<string> }
+>;
 
 type ContextsOf = (machine: AnyStateMachine) => NewContexts;
 
@@ -45,21 +48,18 @@ export function reachedChangesOf(
   contextsOf: ContextsOf,
 ): ReachedChanges {
   // The options may name events that only one of the machines has.
-  const [before, after] = (old === next ? [] : [old, next]).map(
+  const [before, after] = [...new Set([old, next])].map(
     (machine) =>
       unlessThrown(() => reachedPathsOf(machine, options, contextsOf)) ??
       unlessThrown(() => reachedPathsOf(machine, {}, contextsOf)),
   );
-  const changes = new Map<string, Change[]>();
+  const changes = new Map<string, { changes: Change[]; former: Set<string> }>();
   for (const [key, former] of before ?? []) {
     const own = after?.get(key) ?? former;
     const fresh = [...own].filter((path) => !former.has(path));
     const changeOf = (gone: string) => ({ gone, appeared: fresh.filter((path) => ownerOf(path) === ownerOf(gone)) });
     const all = [...former].filter((path) => !own.has(path)).map(changeOf);
-    changes.set(
-      key,
-      all.filter(({ appeared }) => appeared.length > 0),
-    );
+    changes.set(key, { changes: all.filter(({ appeared }) => appeared.length > 0), former });
   }
   return changes;
 }
