@@ -101,6 +101,11 @@ describe.each([
     const PLANS: Record<string, { quota: number }> = { pro: { quota: 9 } };
     const INPUT = { owner: 'ann', plan: 'pro', url: 'http://localhost/', meta: {}, hidden: true, isPrivate: true };
     const quotaOf = (input: Given['input']) => Object(PLANS)[`${input.plan}`].quota;
+    const schemasWith = (properties: object) => ({
+      input: {
+        '~standard': { validate: (value: unknown) => ({ value }), jsonSchema: { input: () => ({ properties }) } },
+      },
+    });
     const parsed = (field: string, input: unknown) =>
       v.parse(v.object({ owner: v.string(), [field]: v.boolean() }), input);
 
@@ -124,9 +129,39 @@ describe.each([
       expect(await upgrade(before, after, to2({ context }), INPUT, INPUT)).toHaveProperty('isPrivate');
     });
 
+    test.each([
+      [5_000, 10],
+      [[5_000], []],
+      [new Date(5_000), new Date(0)],
+    ])('goes on after a step has changed %j, which chose its fields', async (amount, edited) => {
+      const release = () =>
+        note(
+          ({ input }: Given) => {
+            const { amount } = input as { amount?: object };
+            return {
+              amount,
+              quota: quotaOf(input),
+              plan: input.plan,
+              ...(Number(amount) > 1_000 ? { approver: 'bo' } : { paid: 0 }),
+            };
+          },
+          { actions: assign({ amount: edited }) },
+        );
+      const input = { plan: 'pro', amount };
+      expect(await upgrade(release(), release(), {}, input, input)).toMatchObject({ amount: edited, approver: 'bo' });
+    });
+
+    test('goes on if the enum of a value that chose its fields gains another', async () => {
+      const release = (...kinds: string[]): AnyStateMachine =>
+        setup({ schemas: schemasWith({ kind: { enum: kinds } }) }).createMachine({
+          context: ({ input }: Given) => ({ [v.parse(v.picklist(kinds), input.kind)]: 1 }),
+        } as never) as never;
+      const card = { kind: 'card' };
+      expect(await upgrade(release('card'), release('bank', 'card'), {}, card, card)).toEqual({ card: 1 });
+    });
+
     test('waits for a renaming if only the JSON Schema of its input knows a key of the table', async () => {
-      const jsonSchema = { input: () => ({ type: 'object', properties: { plan: { enum: ['pro'] } } }) };
-      const schemas = { input: { '~standard': { validate: (value: unknown) => ({ value }), jsonSchema } } };
+      const schemas = schemasWith({ plan: { enum: ['pro'] } });
       const machineWith = (field: string): AnyStateMachine =>
         setup({ schemas }).createMachine({
           context: ({ input }: Given) => ({ quota: quotaOf(input), [field]: input[field] }),

@@ -72,7 +72,7 @@ export function isStillMade(machine: AnyStateMachine, field: string, stored: unk
   const isTakenOver = (input: unknown) =>
     hasFieldAt(contextFor(withInputField(factory, field, copyData(fieldAt(stored, field))), input), field);
   const mayBeInput = former.reads.includes(field) && (inputKeys.length === 0 || inputKeys.includes(field));
-  if (mayBeInput && (context ? isCopy(factory, field, field) : inputsLike(machine, Object(stored)).some(isTakenOver)))
+  if (mayBeInput && (context ? isCopy(factory, field, field) : inputsLike(Object(stored)).some(isTakenOver)))
     return true;
   return inputKeys.some((key) => {
     const input =

@@ -1,5 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import { isPlainObject } from '../realms.ts';
+import { fingerprintOf } from '../fingerprint.ts';
 import { StorageDecoder } from './decoder.ts';
 import { type InitialContext, initialContextOf } from './initial-fields.ts';
 import { fieldsForOwnInput } from './own-input.ts';
@@ -56,17 +56,11 @@ export function initialFieldNamesFor(
   return (former ? initialContextFor(machine, stored, former, decode) : initialContextOf(machine)).names;
 }
 
-/** The texts and booleans in a value, down to a `depth`. A function may choose its fields by them. */
-function choicesIn(value: unknown, depth: number): unknown {
-  if (depth > 0 && isPlainObject(value)) return Object.values(value).map((part) => choicesIn(part, depth - 1));
-  return typeof value === 'string' || typeof value === 'boolean' ? value : null;
-}
-
-const ofActors = new WeakMap<object, { initial: InitialContext; reads: readonly string[]; choices: string }>();
+const ofActors = new WeakMap<object, { initial: InitialContext; reads: readonly string[]; values: string }>();
 
 /**
  * The initial context for a running `actor`. Call it at each save, and with the `former` names after a restore.
- * It tries the function again once a step has changed a text or a boolean that the function reads.
+ * It tries the function again once a step has changed a field that the function reads.
  */
 export function initialContextOfActor(
   actor: object,
@@ -75,11 +69,11 @@ export function initialContextOfActor(
 ): InitialContext {
   const common = initialContextOf(machine);
   if (!needsOwnInput(machine, common)) return common;
-  const choicesAt = (keys: readonly string[]) => JSON.stringify(keys.map((key) => choicesIn(context[key], 2)));
+  const valuesAt = (keys: readonly string[]) => keys.map((key) => fingerprintOf(context[key])).join();
   const last = ofActors.get(actor);
-  if (last && last.choices === choicesAt(last.reads)) return last.initial;
+  if (last && last.values === valuesAt(last.reads)) return last.initial;
   const initial = last ? tryOwnInput(machine, context) : initialContextFor(machine, context, former);
   const reads = last && initial === common ? last.reads : initial.reads;
-  ofActors.set(actor, { initial, reads, choices: choicesAt(reads) });
+  ofActors.set(actor, { initial, reads, values: valuesAt(reads) });
   return initial;
 }

@@ -11,23 +11,23 @@ const MAX_STAND_INS = 32;
 
 const SPREAD_MARK = 'a field that only a spread copies';
 
-/** The first allowed value of each field of the input for which the JSON Schema of `schemas.input` has a list. */
-function listedValuesOf({ schemas }: AnyStateMachine): object {
+/** Values for the fields of the input that a context lacks, from each `enum` in the JSON Schema of `schemas.input`. */
+function listedValuesFor({ schemas }: AnyStateMachine, context: object): object[] {
   const { jsonSchema } = Object(Object(Object(schemas).input)['~standard']);
   const properties: object = unlessThrown(() => jsonSchema?.input({ target: 'draft-07' }).properties) ?? {};
-  return Object.fromEntries(
-    Object.entries(properties).flatMap(([key, field]) => (field?.enum ? [[key, field.enum[0]]] : [])),
+  const lists = Object.entries(properties).flatMap(([key, field]): [string, unknown[]][] =>
+    field?.enum && !(key in context) ? [[key, field.enum.slice(0, MAX_STAND_INS)]] : [],
   );
+  const first = Object.fromEntries(lists.map(([key, values]) => [key, values[0]]));
+  return [first, ...lists.flatMap(([key, values]) => values.slice(1).map((value) => ({ ...first, [key]: value })))];
 }
 
 /**
  * Inputs that have copies of the fields of a context, but none for a spread.
- * Any other field has a listed value. Or else it is a placeholder, undefined, a value of the context, which may have
- * had another name, or a URL.
+ * Any other field is a placeholder, undefined, a value of the context, which may have had another name, or a URL.
  */
-export function inputsLike(machine: AnyStateMachine, own: object, onRead?: (key: string) => void): object[] {
-  const context = { ...listedValuesOf(machine), ...own };
-  const values = Object.values(own).slice(0, MAX_STAND_INS);
+export function inputsLike(context: object, onRead?: (key: string) => void): object[] {
+  const values = Object.values(context).slice(0, MAX_STAND_INS);
   return [createPlaceholder(), undefined, ...values, 'https://a.invalid/'].map((other) => {
     const get = (_: object, key: string | symbol): unknown => {
       if (typeof key === 'symbol' || key in {} || key === 'then') return Reflect.get({}, key);
@@ -47,10 +47,17 @@ export function fieldsForOwnInput(machine: AnyStateMachine, context: object) {
       () => 0,
       () => contextFor(factory, input),
     );
-  for (const input of inputsLike(machine, context, (key) => reads.add(key))) {
-    const made = call(input);
-    if (made) return { names: Object.keys(made), reads: [...reads] };
+  const countLacking = (names: readonly string[]) => names.filter((name) => !(name in context)).length;
+  // The function may choose its fields by a listed value, so the result that fits the context best counts.
+  let best: string[] | undefined;
+  for (const listed of listedValuesFor(machine, context)) {
+    const inputs = inputsLike({ ...context, ...listed }, (key) => reads.add(key));
+    const made = inputs.values().map(call).find(Boolean);
+    const names = made ? Object.keys(made) : undefined;
+    if (names && (!best || countLacking(names) < countLacking(best))) best = names;
+    if (best && countLacking(best) === 0) break;
   }
+  if (best) return { names: best, reads: [...reads] };
   // `structuredClone` refuses a proxy. A spread of this input would show the fields that steps have added.
   const made = call({ ...copyData(context), [SPREAD_MARK]: true });
   return made && !(SPREAD_MARK in Object(made)) ? { names: Object.keys(made), reads: Object.keys(context) } : undefined;
