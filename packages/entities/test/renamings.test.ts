@@ -592,3 +592,22 @@ function depthOf(input: { next?: object }): number {
   for (let part: { next?: object } | undefined = input; part; part = part.next) depth++;
   return depth;
 }
+
+test('an entity goes on if its first step has changed the value that chose its fields', async () => {
+  const release = (): AnyStateMachine =>
+    createMachine({
+      context: ({ input }: Given) => {
+        const plan = v.parse(v.picklist(['free', 'pro']), input.plan);
+        return plan === 'pro' ? { plan, seats: input.seats } : { plan, trialDays: 30 };
+      },
+      entry: assign(({ context }) => (context.seats === 0 ? { plan: 'free' } : {})),
+    } as never) as never;
+  const start = systems();
+  const system = await start();
+  const old = await entities({ system, name: 'team', machine: release(), shards: 1 });
+  await old.get('paying').create({ plan: 'pro', seats: 3 });
+  await old.get('empty').create({ plan: 'pro', seats: 0 });
+  await system.shutdown();
+  const teams = await entities({ system: await start(), name: 'team', machine: release() });
+  expect((await teams.get('empty').send({ type: 'READ' })).context).toEqual({ plan: 'free', seats: 0 });
+});

@@ -3,8 +3,9 @@ import { isMachine } from '../open/functions.ts';
 import { unlessPromise } from '../returned-promise.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import { copyData, objectsIn } from './copy-data.ts';
-import { initialContextOf } from './initial-fields.ts';
 import { type InternalActor, originalMethodsOf } from './internals.ts';
+import { initialContextOfActor } from './own-fields.ts';
+import type { ContextFactory } from './placeholder.ts';
 
 // XState gives the same initial context to all actors of a machine. If one of them changes it in place, each later
 // actor would be stored with that change. So a stored actor starts from its own copy.
@@ -32,10 +33,12 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
   const original = originals.get(config) ?? config;
   const initial: unknown = original.context;
   if (!initial) return init();
-  const context =
-    typeof initial === 'function'
-      ? (args: unknown) => keeper.adopt(unlessPromise(initial(args), actor.system, 'The function "context"'))
-      : keeper.adopt(initial);
+  let made: unknown;
+  const make = (args: object) => {
+    made = keeper.adopt(unlessPromise((initial as ContextFactory)(args), actor.system, 'The function "context"'));
+    return made;
+  };
+  const context = typeof initial === 'function' ? make : keeper.adopt(initial);
   const replacement = { ...original, context };
   originals.set(replacement, original);
   Reflect.set(machine, 'config', replacement);
@@ -45,5 +48,5 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
     Reflect.set(machine, 'config', config);
   }
   // Its call of a function must see the step's clock, which the first save no longer has.
-  if (config === original) initialContextOf(machine);
+  if (config === original && made) initialContextOfActor(actor, { machine, context: made });
 }

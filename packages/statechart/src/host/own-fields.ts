@@ -59,12 +59,12 @@ export function initialFieldNamesFor(
 const ofActors = new WeakMap<object, { initial: InitialContext; reads: readonly string[]; values: string }>();
 
 /**
- * The initial context for a running `actor`. Call it at each save, and with the `former` names after a restore.
- * It tries the function again once a step has changed a field that the function reads.
+ * The initial context for a running `actor`. Call it with the first context, or with the `former` names after a
+ * restore, and then at each save. It tries the function again once a step has changed a field that it reads.
  */
 export function initialContextOfActor(
   actor: object,
-  { machine, context }: AnyMachineSnapshot,
+  { machine, context }: Pick<AnyMachineSnapshot, 'machine' | 'context'>,
   former?: readonly string[],
 ): InitialContext {
   const common = initialContextOf(machine);
