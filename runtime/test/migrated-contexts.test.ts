@@ -18,8 +18,9 @@ type Convert = NonNullable<Migration['context']>;
 
 const DAY = 86_400_000;
 
+/** An action sets the fields, because a migration may not forget an initial one. */
 const holding = (context: object, config: object = {}, options: object = {}): AnyStateMachine =>
-  setup(options).createMachine({ context: () => context, ...config } as never) as never;
+  setup(options).createMachine({ entry: assign(() => context), ...config } as never) as never;
 
 /** A migration that notes what `recover` gets. */
 const reading = (seen: unknown[]): Migration => ({ recover: (old, dropped) => seen.push(dropped) && old });

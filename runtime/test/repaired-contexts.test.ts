@@ -8,8 +8,9 @@ type Convert = NonNullable<Migration['context']>;
 
 const on = { SET: { actions: assign(({ event }) => event.fields) } };
 
+/** An action sets the fields, because a migration may not forget an initial one. */
 const holding = (context: object, config: object = {}, options: object = {}): AnyStateMachine =>
-  setup(options).createMachine({ context: () => structuredClone(context), on, ...config } as never) as never;
+  setup(options).createMachine({ entry: assign(() => structuredClone(context)), on, ...config } as never) as never;
 
 /** The fields that the log reports as not put back. */
 const notBack = ({ log }: { log: readonly { text: string }[] }) =>

@@ -1,6 +1,6 @@
 import { createMemoryStorage, createSystem, type Migration } from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
-import { createMachine } from 'xstate';
+import { assign, createMachine } from 'xstate';
 import { entities } from '../src/index.ts';
 
 type Convert = NonNullable<Migration['context']>;
@@ -11,7 +11,8 @@ const toAmount = (item: { prise: number }) => ({ amount: item.prise });
 async function stored(context: object) {
   const storage = createMemoryStorage();
   const logs = [] as string[];
-  const machine = createMachine({ context: () => context, on: { TOUCH: {} } });
+  // An action sets the fields, because a migration may not forget an initial one.
+  const machine = createMachine({ entry: assign(() => context), on: { TOUCH: {} } });
   let stop = async () => {};
   onTestFinished(() => stop());
   const restart = async (...conversions: Convert[]) => {
