@@ -53,7 +53,7 @@ function onlySends({ before, selected = [] }: StepTrigger, count: number): boole
   return selected.every(({ target }) => !target) && actions.length === count && actions.every(isSend);
 }
 
-/** An actor that only passes an event on has the outcome at its children. In an idle step, nothing else has happened. */
+/** An actor that only passes an event on has the outcome at its children. An idle step has done nothing else. */
 function outcomeOfTrigger(trigger: StepTrigger, isIdle: () => boolean): EventOutcome | undefined {
   const { target, before, event, selected, sent: all } = trigger;
   const own = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
