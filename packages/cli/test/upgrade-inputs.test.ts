@@ -274,14 +274,19 @@ describe('a migration that reads a field which a context lacks', () => {
   const check = (context: (old: Any) => object) =>
     verdicts(before, after, {}, { inputs: [{ owner: 'bob' }], ...by({ context }) });
 
-  it('fails if no old context has that field', async () => {
-    const misspelt = (old: Any) => ({ ...old, coupon: undefined, hidden: old.hiden });
-    expect(await check(misspelt)).toEqual(failing('sets "hidden" from "hiden"'));
-  });
+  it.each([(old: Any) => old.hiden, (old: Any) => old.hiden ?? true, (old: Any) => !!old.owner && !old.ownr])(
+    'fails if that is a misspelling: %s',
+    async (read) => {
+      const misspelt = (old: Any) => ({ ...old, coupon: undefined, hidden: read(old) });
+      expect(await check(misspelt)).toEqual(failing('which no old context has; the closest name is'));
+    },
+  );
 
   it.each([
     (old: Any) => ({ ...old, coupon: old.promo }),
     (old: Any) => ({ ...old, coupon: old.coupon }),
+    (old: Any) => ({ ...old, coupon: old.patched }),
+    (old: Any) => ({ ...old, coupon: undefined, owners: old.owners ?? [old.owner] }),
     (old: Any) => ({ ...old, coupon: undefined, hidden: old.legacy ?? old.hidden }),
   ])('passes with %s', async (context) => {
     expect(await check(context)).toEqual([[], []]);

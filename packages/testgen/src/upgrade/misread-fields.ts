@@ -1,10 +1,8 @@
-import { unlessThrown } from '@synod/statechart/internal';
+import { fingerprintOf, misspeltName, unlessThrown } from '@synod/statechart/internal';
 import { copyData, type Migration, migratedValue } from '@synod/statechart/internal/host';
 
-const MARK = Symbol('the value of a field that no context has');
-
 /**
- * Describes a field into which the last migration copies one that the old machine never has, as a misspelling does.
+ * Describes a misspelt name that the last migration reads: with the value of the closest field, the result differs.
  * `known` has the fields that the old machine has been seen to set.
  */
 export function describeMisread(
@@ -22,12 +20,17 @@ export function describeMisread(
     return Reflect.get(context, key);
   };
   const after = convert(new Proxy(copyData(before), { get }));
-  const unset = Object.keys(after).filter((field) => after[field] === undefined);
-  for (const key of unset.length > 0 ? unknown : []) {
-    const marked = convert({ ...copyData(before), [key]: MARK });
-    const field = unset.find((each) => each !== key && marked[each] === MARK);
+  for (const key of unknown) {
+    const meant = misspeltName(key, Object.keys(before));
+    if (!meant) continue;
+    const again = convert(copyData(before));
+    const other = convert(copyData({ ...before, [key]: before[meant] }));
+    const differs = (context: typeof after, field: string) =>
+      fingerprintOf([context[field]]) !== fingerprintOf([after[field]]);
+    // A field may also differ because it has the time, or a random value.
+    const field = Object.keys(after).find((each) => each !== key && differs(other, each) && !differs(again, each));
     if (field)
-      return `"context" of a migration sets "${field}" from "${key}", which no old context has; check its spelling`;
+      return `"context" of a migration sets "${field}" from "${key}", which no old context has; the closest name is "${meant}"`;
   }
   return undefined;
 }
