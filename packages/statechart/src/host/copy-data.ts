@@ -68,3 +68,9 @@ export function objectsIn(value: unknown): Set<object> {
   for (const object of objects) if (!ArrayBuffer.isView(object)) contentsOf(object).forEach(add);
   return objects;
 }
+
+/** Copies initial values. The objects in `own` keep their identity. */
+export function copyOfInitial<T>(values: T, own?: unknown): T {
+  const kept = objectsIn(own);
+  return copyData(values, (part) => kept.has(part));
+}

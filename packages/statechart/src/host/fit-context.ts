@@ -1,9 +1,9 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { isPlainObject } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
+import { copyOfInitial } from './copy-data.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
-import { copyOfInitial } from './initial-context.ts';
 import { type FormerFields, fieldAt, hasFieldAt, hasOtherFields, pathOfName } from './initial-fields.ts';
 import { isStillMade } from './input-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';

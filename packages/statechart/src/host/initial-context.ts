@@ -2,19 +2,12 @@ import type { AnyStateMachine } from 'xstate';
 import { isMachine } from '../open/functions.ts';
 import { unlessPromise } from '../returned-promise.ts';
 import type { ContextKeeper } from './context-keeper.ts';
-import { copyData, objectsIn } from './copy-data.ts';
 import { type InternalActor, originalMethodsOf } from './internals.ts';
 import { initialContextOfActor } from './own-fields.ts';
 import type { ContextFactory } from './placeholder.ts';
 
 // XState gives the same initial context to all actors of a machine. If one of them changes it in place, each later
 // actor would be stored with that change. So a stored actor starts from its own copy.
-
-/** Copies initial values. The objects in `own` keep their identity. */
-export function copyOfInitial<T>(values: T, own?: unknown): T {
-  const kept = objectsIn(own);
-  return copyData(values, (part) => kept.has(part));
-}
 
 /** The `config` that each replacement stands for. An entry action may spawn its own machine. */
 const originals = new WeakMap<object, AnyStateMachine['config']>();

@@ -1,7 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
 import { constantsAmong } from './constant-fields.ts';
-import { copyOfInitial } from './initial-context.ts';
+import { copyOfInitial } from './copy-data.ts';
 import {
   type FormerFields,
   fieldAt,

@@ -1,6 +1,6 @@
 import { unlessThrown } from '../errors.ts';
+import { copyOfInitial } from './copy-data.ts';
 import { trackFields } from './field-uses.ts';
-import { copyOfInitial } from './initial-context.ts';
 import { fieldAt, hasFieldAt, isSpreadName, pathOfName } from './initial-fields.ts';
 import { type Migration, migratedValue } from './migration.ts';
 
