@@ -1,8 +1,10 @@
 import type { AnyActorLogic } from 'xstate';
+import { fromCallback, fromPromise } from './xstate.ts';
 
 // XState does not label its logic, and a wrapper such as `{ ...logic, start }` has the same fields as the original. A
-// probe cannot tell them apart without running the wrapper. So XState's own functions are recognised by the properties
-// that they use. These are the same in each release since 5.19, and no bundler or minifier renames them.
+// probe cannot tell them apart without running the wrapper. So a function is XState's if it prints like that of the
+// XState that Synod imports. One of a second copy is known by the properties that it uses: these are the same in each
+// release since 5.19, and no bundler or minifier renames them.
 
 const PROPERTIES = {
   promise: ['AbortController', 'signal', 'input', 'emit', 'resolve', 'then', 'getSnapshot', '_relay'],
@@ -31,6 +33,8 @@ const readsOnly = (code: unknown, properties: readonly string[]): boolean =>
  */
 export function builtInStartOf({ config, start }: AnyActorLogic): BuiltInKind | undefined {
   if (typeof config !== 'function') return undefined;
+  if (textOf(start) === textOf(fromPromise(async () => {}).start)) return 'promise';
+  if (textOf(start) === textOf(fromCallback(() => {}).start)) return 'callback';
   return (Object.keys(PROPERTIES) as BuiltInKind[]).find(
     (kind) => usesAll(start, PROPERTIES[kind]) && (kind === 'observable' || readsOnly(start, PROPERTIES[kind])),
   );
@@ -38,4 +42,5 @@ export function builtInStartOf({ config, start }: AnyActorLogic): BuiltInKind | 
 
 /** Whether the `transition` of a logic is the one that `fromCallback` has made. */
 export const hasCallbackTransition = ({ transition }: AnyActorLogic): boolean =>
+  textOf(transition) === textOf(fromCallback(() => {}).transition) ||
   usesAll(transition, ['receivers', 'dispose', 'forEach']);
