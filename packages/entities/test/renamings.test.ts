@@ -99,7 +99,9 @@ describe.each([
 
   describe('whose function as context needs a real input', () => {
     const PLANS: Record<string, { quota: number }> = { pro: { quota: 9 } };
-    const INPUT = { owner: 'ann', plan: 'pro', url: 'http://localhost/', meta: {}, hidden: true, isPrivate: true };
+    const UNKEPT = { password: 'Secret-123456', card: { id: '0b2f6c1e-5a7d-4c3b-9e8f-1a2b3c4d5e6f', limit: 5 } };
+    const flags = { hidden: true, isPrivate: true };
+    const INPUT = { owner: 'ann', plan: 'pro', url: 'http://localhost/', meta: {}, ...flags, ...UNKEPT };
     const quotaOf = (input: Given['input']) => Object(PLANS)[`${input.plan}`].quota;
     const schemasWith = (properties: object) => ({
       input: {
@@ -108,6 +110,20 @@ describe.each([
     });
     const parsed = (field: string, input: unknown) =>
       v.parse(v.object({ owner: v.string(), [field]: v.boolean() }), input);
+    const signedUp = (field: string, input: unknown) => {
+      const password = v.pipe(v.string(), v.minLength(12), v.regex(/\d/), v.regex(/[A-Z]/));
+      const user = v.parse(v.object({ owner: v.string(), password, [field]: v.boolean() }), input);
+      return { ...user, password: String(user.password).length };
+    };
+    const paid = (field: string, input: unknown) => {
+      const card = v.object({ id: v.pipe(v.string(), v.uuid()), limit: v.number() });
+      const { card: _, ...order } = v.parse(v.object({ card, [field]: v.boolean() }), input);
+      return order;
+    };
+    const checked = (field: string, { password, [field]: flag }: Given['input']) => {
+      if (!/^(?=.*[A-Z])(?=.*\d).{12,}$/.test(`${password}`)) throw new Error('weak password');
+      return { [field]: flag };
+    };
 
     test.each<[string, (field: string, input: Given['input']) => object]>([
       ['a table', (field, input) => ({ plan: input.plan, quota: quotaOf(input), [field]: input[field] })],
@@ -121,12 +137,87 @@ describe.each([
       ],
       ['a clone of the input', (field, input) => ({ owner: structuredClone(input).owner, [field]: true })],
       ['a schema', parsed],
+      ['a schema with a password that it does not keep', signedUp],
+      ['a schema with nested fields that it does not keep', paid],
+      ['its own check of a password', checked],
+      [
+        'several schemas',
+        (field, input) => ({
+          ...paid(field, input),
+          size: v.parse(v.pipe(v.string(), v.minLength(12)), input.password).length,
+        }),
+      ],
     ])('waits for a renaming beside %s, until a migration sets the field', async (_, contextOf) => {
       const before = note(({ input }: Given) => contextOf('hidden', input));
       const after = note(({ input }: Given) => contextOf('isPrivate', input));
       await expect(upgrade(before, after, {}, INPUT, INPUT)).rejects.toThrow(RENAMED);
       const context = ({ hidden, ...rest }: typeof NOTE) => ({ ...rest, isPrivate: hidden });
       expect(await upgrade(before, after, to2({ context }), INPUT, INPUT)).toHaveProperty('isPrivate');
+    });
+
+    describe('and parses a nested object', () => {
+      const theme = v.picklist(['dark', 'light']);
+      const parsing = (schema: v.GenericSchema, TAG?: object) =>
+        note(({ input }: Given) => ({ owner: input.owner, settings: v.parse(schema, input.settings) }), TAG);
+      const having = (fields: v.ObjectEntries, TAG?: object) => parsing(v.object({ theme, ...fields }), TAG);
+      const settings = { theme: 'dark', hidden: true, isPrivate: true };
+      const input = { owner: 'ann', settings };
+      const tip = v.optional(v.number(), 0);
+
+      test.each([v.boolean(), v.optional(v.boolean(), false)])('waits for a renaming in it', async (flag) => {
+        const before = having({ hidden: flag });
+        const after = having({ isPrivate: flag });
+        await expect(upgrade(before, after, {}, input, input)).rejects.toThrow(
+          '"settings.hidden" has gone, and "settings.isPrivate" has appeared',
+        );
+        const context = (old: typeof input) => ({
+          ...old,
+          settings: { theme: 'dark', isPrivate: old.settings.hidden },
+        });
+        expect(await upgrade(before, after, to2({ context }), input, input)).toHaveProperty('settings.isPrivate', true);
+      });
+
+      test.each([
+        ['become optional', having({ hidden: v.optional(v.boolean()), tip })],
+        ['moved into a rest', parsing(v.looseObject({ theme, tip }))],
+        ['moved into a record', parsing(v.record(v.string(), v.unknown()))],
+      ])('goes on if a field in it has %s', async (_, after) => {
+        const context = await upgrade(having({ hidden: v.boolean() }), after, {}, input, input);
+        expect(context).toHaveProperty('settings.hidden', true);
+      });
+
+      test('goes on without an optional field that a step has added, beside a new one', async () => {
+        const TAG = { actions: assign({ settings: { theme: 'dark', tag: 'red' } }) };
+        const before = having({ tag: v.optional(v.string()) }, TAG);
+        expect(await upgrade(before, having({ tip }), {}, input, input)).toHaveProperty('settings.tag', 'red');
+      });
+
+      test("takes no key for a field that is a user's name", async () => {
+        const release = () =>
+          note(
+            ({ input }: Given) => {
+              const user = v.parse(v.string(), input.owner);
+              return { createdBy: user, roles: { [user]: 'admin' } };
+            },
+            { actions: assign({ createdBy: 'bob' }) },
+          );
+        expect(await upgrade(release(), release())).toEqual({ createdBy: 'bob', roles: { ann: 'admin' } });
+      });
+
+      test('goes on if a value in it chooses its fields, whichever actor came first', async () => {
+        const machine = parsing(
+          v.variant('kind', [
+            v.object({ kind: v.literal('card'), last4: v.string() }),
+            v.object({ kind: v.literal('bank'), iban: v.string() }),
+          ]),
+        );
+        const card = { owner: 'ann', settings: { kind: 'card', last4: '1234' } };
+        const bank = { owner: 'bob', settings: { kind: 'bank', iban: 'DE00' } };
+        for (const versions of [{}, { version: 2 }]) {
+          expect(await upgrade(machine, machine, versions, card, bank)).toEqual(card);
+          expect(await upgrade(machine, machine, versions, bank, card)).toEqual(bank);
+        }
+      });
     });
 
     test.each([
@@ -179,6 +270,34 @@ describe.each([
       const bank = { kind: 'bank' };
       expect(await upgrade(machine, machine, {}, card, bank)).toEqual({ ...card, last4: '1234' });
       expect(await upgrade(machine, machine, { version: 2 }, bank, card)).toEqual({ ...bank, iban: 'DE00' });
+    });
+
+    test.each([{}, { version: 2 }])('goes on if an input that it does not keep chose its fields: %j', async (to) => {
+      const method = v.variant('kind', [
+        v.object({ kind: v.literal('card'), last4: v.string() }),
+        v.object({ kind: v.literal('bank'), iban: v.string() }),
+      ]);
+      const release = () =>
+        note(({ input }: Given) => {
+          const { kind: _, ...rest } = v.parse(method, input);
+          return rest;
+        });
+      const card = { kind: 'card', last4: '1234' };
+      expect(await upgrade(release(), release(), to, card, { kind: 'bank', iban: 'DE00' })).toEqual({ last4: '1234' });
+    });
+
+    test('goes on beside a password if others give other optional fields, and a field is new', async () => {
+      const release = (more: v.ObjectEntries) =>
+        note(({ input }: Given) => {
+          const optional = { nick: v.optional(v.string()), phone: v.optional(v.string()) };
+          const password = v.pipe(v.string(), v.minLength(12));
+          const { password: _, ...user } = v.parse(v.object({ password, ...optional, ...more }), input);
+          return user;
+        });
+      const [ann, bob] = [{ nick: 'ann' }, { phone: '1', age: 30 }].map((own) => ({ ...UNKEPT, ...own }));
+      expect(await upgrade(release({}), release({ age: v.number() }), { version: 2 }, ann, bob)).toEqual({
+        nick: 'ann',
+      });
     });
 
     test('goes on after a step has changed the value that chose its fields', async () => {

@@ -3,9 +3,9 @@ import { constantsAmong, repeated } from './constant-fields.ts';
 import { isSame, without } from './context-parts.ts';
 import { copyData } from './copy-data.ts';
 import { type FormerFields, fieldAt, hasFieldAt, initialContextOf } from './initial-fields.ts';
-import { inputsLike } from './own-input.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { pathsOf, resultOf } from './schema-result.ts';
+import { inputsLike } from './stand-ins.ts';
 import type { Fields } from './storable.ts';
 
 // Compares a stored context with the input of a changed machine: its new defaults, and its required fields.

@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { fingerprintOf } from '../fingerprint.ts';
 import { StorageDecoder } from './decoder.ts';
-import { type InitialContext, initialContextOf } from './initial-fields.ts';
+import { hasFieldAt, type InitialContext, initialContextOf } from './initial-fields.ts';
 import { fieldsForOwnInput } from './own-input.ts';
 
 // Some functions as `context` throw on a placeholder, as `PLANS[input.plan].quota` does. Their initial fields are those
@@ -11,11 +11,18 @@ const needsOwnInput = ({ config }: AnyStateMachine, { context }: InitialContext)
   !context && typeof config.context === 'function';
 
 /** The result has none of the context's values. */
-function tryOwnInput(machine: AnyStateMachine, context: unknown): InitialContext {
+function tryOwnInput(machine: AnyStateMachine, context: unknown, former: readonly string[] = []): InitialContext {
   const initial = initialContextOf(machine);
   const own = fieldsForOwnInput(machine, Object(context));
-  const fields = own && Object.fromEntries(own.names.map((name) => [name, null]));
-  return own ? { ...initial, ...own, context: fields, whole: fields } : initial;
+  if (!own) return initial;
+  const { made, names, reads } = own;
+  const fields = Object.create(null);
+  // A nested field has not gone if it has become optional.
+  for (const path of [...names, ...former.filter((name) => hasFieldAt(made, name) !== false)]) {
+    let owner = fields;
+    for (const key of Object.hasOwn(made, path) ? [path] : path.split('.')) owner = owner[key] ??= Object.create(null);
+  }
+  return { ...initial, names, reads, context: fields, whole: fields };
 }
 
 /** The keys of a context may be data, so their combinations have no end. */
@@ -36,10 +43,15 @@ export function initialContextFor(
   const initial = initialContextOf(machine);
   if (!needsOwnInput(machine, initial)) return initial;
   const shapes = byShape.get(initial) ?? new Map<string, InitialContext>();
-  const shape = JSON.stringify([Object.keys(Object(context)), former]);
+  const shape = JSON.stringify([
+    Object.keys(Object(context)),
+    former?.map((name) => [name, hasFieldAt(context, name)]),
+  ]);
   let result = shapes.get(shape);
-  if (!result) {
-    result = tryOwnInput(machine, decode(context));
+  // A nested value may have chosen the nested fields of another context.
+  const isOfOther = (name: string) => name.includes('.') && !hasFieldAt(context, name);
+  if (!result || (!former && result.names.some(isOfOther))) {
+    result = tryOwnInput(machine, decode(context), former);
     if (shapes.size === MAX_SHAPES) shapes.clear();
     if (former?.length !== 0 || result === initial) byShape.set(initial, shapes.set(shape, result));
   }

@@ -1,13 +1,13 @@
 import type { AnyStateMachine } from 'xstate';
 import { unlessThrown } from '../errors.ts';
+import { isPlainObject } from '../realms.ts';
 import { copyData } from './copy-data.ts';
-import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
+import { fieldPathsOf, hasFieldAt } from './initial-fields.ts';
+import { type ContextFactory, contextFor } from './placeholder.ts';
+import { inputsLike, MAX_STAND_INS, madeWithStandIns } from './stand-ins.ts';
 import { withWallClock } from './wall-clock.ts';
 
 // Calls a function as `context` with an actor's own context as its input.
-
-/** So many values of a context are tried for a field of the input that it lacks. */
-const MAX_STAND_INS = 32;
 
 const SPREAD_MARK = 'a field that only a spread copies';
 
@@ -22,43 +22,54 @@ function listedValuesFor({ schemas }: AnyStateMachine, context: object): object[
   return [first, ...lists.flatMap(([key, values]) => values.slice(1).map((value) => ({ ...first, [key]: value })))];
 }
 
-/**
- * Inputs that have copies of the fields of a context, but none for a spread.
- * Any other field is a placeholder, undefined, a value of the context, which may have had another name, or a URL.
- */
-export function inputsLike(context: object, onRead?: (key: string) => void): object[] {
-  const values = Object.values(context).slice(0, MAX_STAND_INS);
-  return [createPlaceholder(), undefined, ...values, 'https://a.invalid/'].map((other) => {
-    const get = (_: object, key: string | symbol): unknown => {
-      if (typeof key === 'symbol' || key in {} || key === 'then') return Reflect.get({}, key);
-      onRead?.(key);
-      return copyData(key in context ? Reflect.get(context, key) : other);
-    };
-    return new Proxy({}, { get, has: (_, key) => key in context || other !== undefined });
-  });
+interface OwnFields {
+  /** The result of the function. */
+  readonly made: object;
+  /** Its top-level fields, and the nested ones that it has even if the input lacks them. */
+  readonly names: readonly string[];
+  readonly reads: readonly string[];
 }
 
-/** The top-level fields that a function makes of a context, and those that it reads. Undefined if it always throws. */
-export function fieldsForOwnInput(machine: AnyStateMachine, context: object) {
+const atStart = (work: () => unknown) => withWallClock(() => 0, work) as object | undefined;
+
+const latestNested = new WeakMap<ContextFactory, readonly string[]>();
+
+/** The nested fields of `made` that the function has for a minimal input too. Its many calls are seldom repeated. */
+function nestedFieldsIn(made: object, factory: ContextFactory, context: object): readonly string[] {
+  if (!Object.values(made).some(isPlainObject)) return [];
+  const isMade = (path: string) => !(path in made) && hasFieldAt(made, path);
+  let nested = latestNested.get(factory);
+  if (!nested?.every(isMade)) {
+    nested = fieldPathsOf(atStart(() => madeWithStandIns(factory, context, () => {}, true))).filter(isMade);
+    latestNested.set(factory, nested);
+  }
+  return nested;
+}
+
+/** The fields that a function makes of a context, and those that it reads. Undefined if it always throws. */
+export function fieldsForOwnInput(machine: AnyStateMachine, context: object): OwnFields | undefined {
   const factory = machine.config.context as ContextFactory;
   const reads = new Set<string>();
-  const call = (input: object) =>
-    withWallClock(
-      () => 0,
-      () => contextFor(factory, input),
-    );
-  const countLacking = (names: readonly string[]) => names.filter((name) => !(name in context)).length;
+  const onRead = (key: string) => reads.add(key);
+  const call = (input: object) => atStart(() => contextFor(factory, input));
+  const countLacking = (made: object) => Object.keys(made).filter((name) => !(name in context)).length;
   // The function may choose its fields by a listed value, so the result that fits the context best counts.
-  let best: string[] | undefined;
+  let best: { readonly made: object; readonly known: object } | undefined;
   for (const listed of listedValuesFor(machine, context)) {
-    const inputs = inputsLike({ ...context, ...listed }, (key) => reads.add(key));
-    const made = inputs.values().map(call).find(Boolean);
-    const names = made ? Object.keys(made) : undefined;
-    if (names && (!best || countLacking(names) < countLacking(best))) best = names;
-    if (best && countLacking(best) === 0) break;
+    const known = { ...context, ...listed };
+    const made =
+      inputsLike(known, onRead).values().map(call).find(Boolean) ??
+      atStart(() => madeWithStandIns(factory, known, onRead));
+    if (made && (!best || countLacking(made) < countLacking(best.made))) best = { made, known };
+    if (best && countLacking(best.made) === 0) break;
   }
-  if (best) return { names: best, reads: [...reads] };
+  if (best) {
+    const { made, known } = best;
+    return { made, names: [...Object.keys(made), ...nestedFieldsIn(made, factory, known)], reads: [...reads] };
+  }
   // `structuredClone` refuses a proxy. A spread of this input would show the fields that steps have added.
   const made = call({ ...copyData(context), [SPREAD_MARK]: true });
-  return made && !(SPREAD_MARK in Object(made)) ? { names: Object.keys(made), reads: Object.keys(context) } : undefined;
+  return made && !(SPREAD_MARK in Object(made))
+    ? { made, names: Object.keys(made), reads: Object.keys(context) }
+    : undefined;
 }
