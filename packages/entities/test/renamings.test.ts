@@ -330,6 +330,33 @@ describe.each([
     });
   });
 
+  const card = ({ last4 }: Given['input']) => ({ kind: 'card', last4 });
+  const wallet = ({ walletId }: Given['input']) => ({ kind: 'wallet', walletId });
+  const either = (input: Given['input']) => (input.kind === 'card' ? card(input) : wallet(input));
+  type Maker = (input: Given['input']) => object;
+
+  test.each<[string, Maker, Maker]>([
+    ['a further case', card, either],
+    ['a further nested case', (input) => ({ method: card(input) }), (input) => ({ method: either(input) })],
+    ['an early return', card, (input) => (input.walletId ? wallet(input) : card(input))],
+    ['a result of an error', card, (input) => (v.is(v.string(), input.last4) ? card(input) : { error: 'invalid' })],
+  ])('goes on if its function as context gains %s', async (_, ...makers) => {
+    const [before, after] = makers.map((make) => note(({ input }: Given) => make(input)));
+    const input = { kind: 'card', last4: '1234' };
+    expect(await upgrade(before as never, after as never, {}, input, input)).toEqual(makers[0](input as never));
+  });
+
+  test('goes on if a key of its initial context comes from the clock', async () => {
+    let days = 0;
+    const now = Date.now;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + days * 86_400_000);
+    onTestFinished(() => clock.mockRestore());
+    const spent = () => ({ spent: { [`day${Math.floor(Date.now() / 86_400_000)}`]: 0 } });
+    const before = note(() => spent(), { actions: () => void days++ });
+    const after = note(() => spent());
+    expect(await upgrade(before, after)).toHaveProperty('spent');
+  });
+
   describe('whose migration loses a field that the machine still has', () => {
     const machine = note(({ input }: Given) => ({ owner: input.owner, hidden: input.hidden, look: { dark: true } }));
     type Note = { owner: string; hidden: boolean; look: object };
@@ -367,6 +394,17 @@ describe.each([
 
     test.each([{}, { version: 2 }])('waits for a renamed field with %j', async (versions) => {
       await expect(upgrade(taking({ hidden: flag }), taking({ isPrivate: flag }), versions)).rejects.toThrow(RENAMED);
+    });
+
+    test.each<[string, (given: Given) => object]>([
+      ['is its input', ({ input }) => input],
+      ['has an object of its input', ({ input }) => ({ author: input.author })],
+    ])('waits for a renaming in the schema if the context %s', async (_, context) => {
+      const release = (field: string): AnyStateMachine =>
+        setup({ schemas: { input: v.object({ author: v.object({ [field]: flag }) }) } }).createMachine({
+          context,
+        } as never) as never;
+      await expect(upgrade(release('hidden'), release('isPrivate'))).rejects.toThrow('"author.hidden" has gone');
     });
 
     test.each([
@@ -729,4 +767,18 @@ test('an entity goes on if its first step has changed the value that chose its f
   await system.shutdown();
   const teams = await entities({ system: await start(), name: 'team', machine: release() });
   expect((await teams.get('empty').send({ type: 'READ' })).context).toEqual({ plan: 'free', seats: 0 });
+});
+
+test('steps do not call a function as context that has refused all trial inputs', async () => {
+  const context = vi.fn(({ input }: Given) => {
+    if (input.code !== 'open sesame') throw new Error('wrong code');
+    return { code: 0 };
+  });
+  const machine = note(context, { actions: assign({ code: ({ context }) => context.code + 1 }) });
+  const one = (await entities({ system: await systems()(), name: 'note', machine, shards: 1 })).get('1');
+  await one.create({ code: 'open sesame' });
+  context.mockClear();
+  await one.send({ type: 'TAG' });
+  expect((await one.send({ type: 'TAG' })).context).toEqual({ code: 2 });
+  expect(context).not.toHaveBeenCalled();
 });

@@ -15,7 +15,8 @@ describe.each([
 ])('an entity of %s', (_, xstate) => {
   async function run(charge: AnyActorLogic, invoke: object, actors?: { charge: { attempts: number } }) {
     const t = new TestInstances();
-    const paying = { invoke: { src: 'charge', ...invoke }, on: { CANCEL: 'ended' } };
+    const TELL = { actions: xstate.sendTo('charge', { type: 'TELL' }) };
+    const paying = { invoke: { src: 'charge', ...invoke }, on: { CANCEL: 'ended', TELL } };
     const config = { id: 'payment', initial: 'paying', states: { paying, ended: {} } };
     const machine: AnyStateMachine = xstate.createMachine(config as never, { actors: { charge } });
     const payment = (await t.open('a', machine, { actors })).get('1');
@@ -63,6 +64,19 @@ describe.each([
       { type: 'xstate.promise.resolve', data: 'receipt' },
     ]);
     expect(t.logs).toMatchObject([{ code: 'ENTITY_PROMISE_FAILED' }]);
+  });
+
+  it("runs the app's transition around a callback", async () => {
+    const listener = vi.fn(async () => (xstate === shared ? JSON.parse('{') : undefined));
+    const logic: AnyActorLogic = xstate.fromCallback(({ receive }) => receive(listener));
+    const transition = vi.fn(logic.transition);
+    const { t, payment } = await run({ ...logic, transition }, { id: 'charge', onError: 'ended' });
+    await t.settle(payment.send({ type: 'TELL' }));
+    await t.clock.advance(1_000);
+    expect(transition.mock.calls[0]?.[1]).toEqual({ type: 'TELL' });
+    expect(listener).toHaveBeenCalledTimes(1);
+    // Only the listeners of Synod's own XState can be guarded behind the app's transition.
+    expect((await t.settle(payment.getSnapshot()))?.value).toBe(xstate === shared ? 'ended' : 'paying');
   });
 
   it("runs the app's start around a promise once, and warns that it cannot host it", async () => {

@@ -42,5 +42,4 @@ export function builtInStartOf({ config, start }: AnyActorLogic): BuiltInKind | 
 
 /** Whether the `transition` of a logic is the one that `fromCallback` has made. */
 export const hasCallbackTransition = ({ transition }: AnyActorLogic): boolean =>
-  textOf(transition) === textOf(fromCallback(() => {}).transition) ||
   usesAll(transition, ['receivers', 'dispose', 'forEach']);

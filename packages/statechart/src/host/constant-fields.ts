@@ -1,6 +1,6 @@
 import { isSame, mapLeaves, without } from './context-parts.ts';
 import { fieldAt, fieldPathsOf } from './initial-fields.ts';
-import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
+import { atTimeZero, type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { withWallClock } from './wall-clock.ts';
 
 // Finds the fields to which a function as `context` always gives the same value, by calling it with trial inputs.
@@ -33,11 +33,7 @@ function makeTrials(factory: ContextFactory): Trials {
     const any = createPlaceholder(onRead);
     return contextFor(factory, any, any);
   };
-  const atStart = (onRead: (value: unknown, read: number) => unknown) =>
-    withWallClock(
-      () => 0,
-      () => call(onRead),
-    );
+  const atStart = (onRead: (value: unknown, read: number) => unknown) => atTimeZero(() => call(onRead));
   let reads = 0;
   const base = atStart((value, read) => {
     reads = read;

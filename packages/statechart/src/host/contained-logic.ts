@@ -1,5 +1,6 @@
 import type { AnyActorLogic } from 'xstate';
 import { builtInStartOf, hasCallbackTransition } from '../built-in-start.ts';
+import { unlessThrown } from '../errors.ts';
 import { isPromise } from '../realms.ts';
 import { fromCallback, fromPromise } from '../xstate.ts';
 import type { InternalActor } from './internals.ts';
@@ -46,8 +47,7 @@ export function containedLogic(logic: AnyActorLogic, of: ContainerOf): AnyActorL
   if (!result) {
     const kind = builtInStartOf(logic);
     if (kind === 'promise') result = containedPromise(logic, of);
-    // The two functions of a callback share its listeners, so they can only be replaced together.
-    else if (kind === 'callback' && hasCallbackTransition(logic)) result = containedCallback(logic, of);
+    else if (kind === 'callback') result = containedCallback(logic, of);
     else result = logic;
     contained.set(logic, result);
   }
@@ -81,7 +81,22 @@ function containedCallback(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic
     catchRejection(cleanup, report(true));
     return typeof cleanup === 'function' ? () => catchRejection(cleanup(), report(false)) : undefined;
   });
-  return { ...logic, start, transition } as AnyActorLogic;
+  if (isOfOwnXState(logic)) return { ...logic, start } as AnyActorLogic;
+  // Each copy of XState keeps the listeners of its callbacks, so both functions must come from one copy.
+  return hasCallbackTransition(logic) ? ({ ...logic, start, transition } as AnyActorLogic) : logic;
+}
+
+/** Whether the `start` of a callback comes from the copy of XState that Synod imports. It runs no code of the app. */
+function isOfOwnXState({ start }: AnyActorLogic): boolean {
+  const scope = { self: {} } as never;
+  // XState registers the actor before it reads the input for the app's function.
+  const state = {
+    get input(): never {
+      throw new Error('This start is only a probe.');
+    },
+  };
+  unlessThrown(() => start?.(state, scope));
+  return !!unlessThrown(() => fromCallback(() => {}).transition({} as never, { type: 'probe' }, scope));
 }
 
 type Listener = ((event: unknown) => unknown) | { handleEvent(event: unknown): unknown };

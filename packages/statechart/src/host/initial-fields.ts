@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { isPlainObject } from '../realms.ts';
-import { contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
+import { atTimeZero, type ContextFactory, contextFor, createPlaceholder, placeholderOfSchema } from './placeholder.ts';
 import type { ActorIdPath, ActorRecord, SnapshotRecord } from './record.ts';
 
 // A record has the names of the context fields with which its machines begin, so that a restore sees a change.
@@ -67,9 +67,10 @@ export function initialContextOf({ config: { context: given }, schemas }: AnySta
       if (typeof key === 'string') reads.add(key);
       return Reflect.get(any, key);
     };
-    const context = isFunction ? contextFor(given, new Proxy(Object(createPlaceholder()), { get })) : given;
+    const contextOf = (input: object) => atTimeZero(() => contextFor(given as ContextFactory, input));
+    const context = isFunction ? contextOf(new Proxy(Object(createPlaceholder()), { get })) : given;
     const input = isFunction && placeholderOfSchema(inputSchema);
-    const whole = (isFunction && input && contextFor(given, input)) || context;
+    const whole = (input && contextOf(input)) || context;
     const own = fieldPathsOf(context);
     const spread = fieldPathsOf(whole).flatMap((path) => (own.includes(path) ? [] : SPREAD + path));
     initial = {

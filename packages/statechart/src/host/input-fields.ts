@@ -2,10 +2,10 @@ import type { AnyStateMachine } from 'xstate';
 import { constantsAmong, repeated } from './constant-fields.ts';
 import { isSame, without } from './context-parts.ts';
 import { copyData } from './copy-data.ts';
-import { type FormerFields, fieldAt, hasFieldAt, initialContextOf } from './initial-fields.ts';
+import { type FormerFields, fieldAt, fieldPathsOf, hasFieldAt, initialContextOf } from './initial-fields.ts';
 import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
 import { pathsOf, resultOf } from './schema-result.ts';
-import { inputsLike } from './stand-ins.ts';
+import { flatInputOf, inputsLike } from './stand-ins.ts';
 import type { Fields } from './storable.ts';
 
 // Compares a stored context with the input of a changed machine: its new defaults, and its required fields.
@@ -63,12 +63,14 @@ export function inputDefaultOf(
 }
 
 /**
- * Whether new contexts still have a field that the machine no longer names. Without a schema, a spread may copy what
- * the former function read. A schema may make it from another field.
+ * Whether new contexts still have a field that a placeholder no longer shows. The `stored` values may choose another
+ * branch. Without a schema, a spread may copy what the former function read. A schema may make it from another field.
  */
 export function isStillMade(machine: AnyStateMachine, field: string, stored: unknown, former: FormerFields): boolean {
   const { inputKeys, context } = initialContextOf(machine);
   const factory = machine.config.context as ContextFactory;
+  if (typeof factory !== 'function') return false;
+  if (fieldPathsOf(contextFor(factory, flatInputOf(Object(stored)))).includes(field)) return true;
   const isTakenOver = (input: unknown) =>
     hasFieldAt(contextFor(withInputField(factory, field, copyData(fieldAt(stored, field))), input), field);
   const mayBeInput = former.reads.includes(field) && (inputKeys.length === 0 || inputKeys.includes(field));

@@ -3,6 +3,7 @@ import { fingerprintOf } from '../fingerprint.ts';
 import { StorageDecoder } from './decoder.ts';
 import { hasFieldAt, type InitialContext, initialContextOf } from './initial-fields.ts';
 import { fieldsForOwnInput } from './own-input.ts';
+import { atTimeZero } from './placeholder.ts';
 
 // Some functions as `context` throw on a placeholder, as `PLANS[input.plan].quota` does. Their initial fields are those
 // that they make of an actor's own context. A save and a restore must agree on these, and call the function seldom.
@@ -13,7 +14,7 @@ const needsOwnInput = ({ config }: AnyStateMachine, { context }: InitialContext)
 /** The result has none of the context's values. */
 function tryOwnInput(machine: AnyStateMachine, context: unknown, former: readonly string[] = []): InitialContext {
   const initial = initialContextOf(machine);
-  const own = fieldsForOwnInput(machine, Object(context));
+  const own = atTimeZero(() => fieldsForOwnInput(machine, Object(context)));
   if (!own) return initial;
   const { made, names, reads } = own;
   const fields = Object.create(null);
@@ -72,7 +73,7 @@ const ofActors = new WeakMap<object, { initial: InitialContext; reads: readonly 
 
 /**
  * The initial context for a running `actor`. Call it with the first context, or with the `former` names after a
- * restore, and then at each save. It tries the function again once a step has changed a field that it reads.
+ * restore, and then at each save. A function that has worked is tried again if a field that it reads changes.
  */
 export function initialContextOfActor(
   actor: object,
@@ -85,7 +86,7 @@ export function initialContextOfActor(
   const last = ofActors.get(actor);
   if (last && last.values === valuesAt(last.reads)) return last.initial;
   const initial = last ? tryOwnInput(machine, context) : initialContextFor(machine, context, former);
-  const reads = last && initial === common ? last.reads : initial.reads;
+  const reads = initial === common ? (last?.reads ?? []) : initial.reads;
   ofActors.set(actor, { initial, reads, values: valuesAt(reads) });
   return initial;
 }

@@ -5,7 +5,6 @@ import { copyData } from './copy-data.ts';
 import { fieldPathsOf, hasFieldAt } from './initial-fields.ts';
 import { type ContextFactory, contextFor } from './placeholder.ts';
 import { inputsLike, MAX_STAND_INS, madeWithStandIns } from './stand-ins.ts';
-import { withWallClock } from './wall-clock.ts';
 
 // Calls a function as `context` with an actor's own context as its input.
 
@@ -30,8 +29,6 @@ interface OwnFields {
   readonly reads: readonly string[];
 }
 
-const atStart = (work: () => unknown) => withWallClock(() => 0, work) as object | undefined;
-
 const latestNested = new WeakMap<ContextFactory, readonly string[]>();
 
 /** The nested fields of `made` that the function has for a minimal input too. Its many calls are seldom repeated. */
@@ -40,7 +37,7 @@ function nestedFieldsIn(made: object, factory: ContextFactory, context: object):
   const isMade = (path: string) => !(path in made) && hasFieldAt(made, path);
   let nested = latestNested.get(factory);
   if (!nested?.every(isMade)) {
-    nested = fieldPathsOf(atStart(() => madeWithStandIns(factory, context, () => {}, true))).filter(isMade);
+    nested = fieldPathsOf(madeWithStandIns(factory, context, () => {}, true)).filter(isMade);
     latestNested.set(factory, nested);
   }
   return nested;
@@ -51,15 +48,13 @@ export function fieldsForOwnInput(machine: AnyStateMachine, context: object): Ow
   const factory = machine.config.context as ContextFactory;
   const reads = new Set<string>();
   const onRead = (key: string) => reads.add(key);
-  const call = (input: object) => atStart(() => contextFor(factory, input));
+  const call = (input: object) => contextFor(factory, input) as object | undefined;
   const countLacking = (made: object) => Object.keys(made).filter((name) => !(name in context)).length;
   // The function may choose its fields by a listed value, so the result that fits the context best counts.
   let best: { readonly made: object; readonly known: object } | undefined;
   for (const listed of listedValuesFor(machine, context)) {
     const known = { ...context, ...listed };
-    const made =
-      inputsLike(known, onRead).values().map(call).find(Boolean) ??
-      atStart(() => madeWithStandIns(factory, known, onRead));
+    const made = inputsLike(known, onRead).values().map(call).find(Boolean) ?? madeWithStandIns(factory, known, onRead);
     if (made && (!best || countLacking(made) < countLacking(best.made))) best = { made, known };
     if (best && countLacking(best.made) === 0) break;
   }

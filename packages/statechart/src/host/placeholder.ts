@@ -1,6 +1,7 @@
 import { unlessThrown } from '../errors.ts';
 import { isPromise } from '../realms.ts';
 import { pathsOf, resultOf } from './schema-result.ts';
+import { withWallClock } from './wall-clock.ts';
 
 // Calls a function as `context` without a real input.
 
@@ -36,6 +37,9 @@ export function contextFor(factory: ContextFactory, input: unknown, any = create
   const context = unlessThrown(() => factory({ input, self: any, spawn: any }));
   return isPromise(context) ? void context.catch(() => {}) : context;
 }
+
+/** Gives the trial calls of all processes the same time, because a key of a context may come from the clock. */
+export const atTimeZero = <T>(work: () => T): T => withWallClock(() => 0, work);
 
 /** A schema may contain itself. */
 const MAX_SCHEMA_DEPTH = 4;

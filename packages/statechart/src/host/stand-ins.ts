@@ -42,6 +42,23 @@ export const inputsLike = (context: object, onRead?: OnRead): object[] =>
     ),
   );
 
+/** An input with the values of a context, also those of its nested objects. A spread copies nothing at any depth. */
+export function flatInputOf(context: object): object {
+  const find = (key: string): unknown => {
+    const owners = new Set([context]);
+    for (const owner of owners) {
+      if (key in owner) return Reflect.get(owner, key);
+      for (const part of Object.values(owner)) if (isPlainObject(part)) owners.add(part);
+    }
+    return undefined;
+  };
+  const fieldAt = (key: string) => {
+    const value = find(key);
+    return isPlainObject(value) ? flatInputOf(value) : copyData(value);
+  };
+  return inputOf(fieldAt, (key) => typeof key === 'string' && find(key) !== undefined);
+}
+
 const GENERAL = [true, 1, {}, [], ...TEXTS];
 
 /** An input that gives a field its next stand-in whenever the function refuses it. */
@@ -96,7 +113,7 @@ const MAX_CALLS = 100;
  * throws. With `isMinimal`, the input has only the fields that the function insists on, and values of the context only
  * where it takes nothing else. The result then has no optional field, and no key that is a user's data.
  */
-export function madeWithStandIns(factory: ContextFactory, context: object, onRead: OnRead, isMinimal = false): unknown {
+export function madeWithStandIns(factory: ContextFactory, context: object, onRead: OnRead, isMinimal = false) {
   const input = new GuidedInput(context, onRead, isMinimal);
   let mayGoOn = true;
   const guided: ContextFactory = (args) => {
@@ -110,5 +127,5 @@ export function madeWithStandIns(factory: ContextFactory, context: object, onRea
   };
   let made: unknown;
   for (let calls = 0; mayGoOn && calls < MAX_CALLS; calls++) made = contextFor(guided, input.like(context));
-  return made;
+  return made as object | undefined;
 }
