@@ -145,7 +145,6 @@ describe('a correct program passes', () => {
   const migration = by({ context: ({ hidden, ...rest }) => ({ ...rest, isPrivate: hidden }), drops: ['hidden'] });
 
   it.each<[string, (flag: string) => AnyStateMachine]>([
-    ['no schema', () => chart((input) => ({ ...input }))],
     ['a default', (flag) => taking({ [flag]: v.optional(v.boolean(), false) })],
     ['a required field', (flag) => taking({ [flag]: v.boolean() })],
     ['a loose schema', (flag) => chart((input) => input, v.looseObject({ [flag]: v.optional(v.boolean(), false) }))],
@@ -208,6 +207,15 @@ describe('a spread of the input', () => {
     expect(await verdicts(before, after, {}, { inputs: [{ owner: 'a' }] })).toEqual(PASSING);
   });
 
+  it('without a schema needs stored data beside its inputs', async () => {
+    const unchecked = expect.stringContaining('declare schemas.input, or check the stored entities or rows');
+    const check = (input: object, options = {}) =>
+      verdicts(spread({}), spread({}), { hidden: true }, { inputs: [{ owner: 'a', ...input }], ...options });
+    expect(await check({ isPrivate: true })).toEqual([unchecked, expect.stringContaining('lacks isPrivate')]);
+    const migration = by({ context: ({ hidden, ...rest }) => ({ ...rest, isPrivate: hidden }), drops: ['hidden'] });
+    expect(await check({ hidden: true }, migration)).toEqual([unchecked, []]);
+  });
+
   it('that loses its schema fails for a renamed field', async () => {
     const flagged = v.object({ owner: v.string(), hidden: v.boolean() });
     const after = chart((input) => ({ ...input, isPrivate: false }));
@@ -219,6 +227,31 @@ describe('a spread of the input', () => {
     await expect(check(spread({}, flagged), { owner: 'a' })).rejects.toThrow('hidden');
     const old = { owner: 'a', hidden: true };
     await expect(check(spread({ hidden: false }, flagged), old)).rejects.toThrow('"hidden" has gone');
+  });
+});
+
+describe('a function that parses its input', () => {
+  const schemaOf = (flag: string) => v.object({ owner: v.picklist(['ann', 'bob']), [flag]: v.boolean() });
+  const tolerant = (flag: string, field = flag) =>
+    chart((input) => {
+      const { success, output } = v.safeParse(schemaOf(flag), input);
+      return success ? { owner: output.owner, [field]: output[flag] } : { error: 'invalid' };
+    });
+  const strict = (flag: string, field = flag) => chart((input) => ({ [field]: v.parse(schemaOf(flag), input)[flag] }));
+  const old = { owner: 'bob', hidden: true };
+  const renamed = { owner: 'bob', isPrivate: true };
+
+  it.each([tolerant, strict])('does not pass a renaming, whichever inputs it gets (%#)', async (machineWith) => {
+    for (const inputs of [undefined, [old], [renamed], [old, renamed]]) {
+      const both = await verdicts(machineWith('hidden'), machineWith('isPrivate'), { hidden: true }, { inputs });
+      expect([inputs, ...both]).toEqual([inputs, expect.any(String), expect.any(String)]);
+    }
+  });
+
+  it.each([tolerant, strict])('passes if only the input has another name (%#)', async (machineWith) => {
+    const after = machineWith('isPrivate', 'hidden');
+    const options = { inputs: [old, renamed] };
+    expect(await verdicts(machineWith('hidden'), after, { hidden: true }, options)).toEqual(PASSING);
   });
 });
 

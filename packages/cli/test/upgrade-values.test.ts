@@ -40,7 +40,9 @@ describe('a machine whose delay comes from its input', () => {
     const isOpen = context({ input } as never) === input;
     for (const options of isOpen ? [{ inputs: [input] }] : [{}, { inputs: [input] }]) {
       expect(await checkUpgrade(machine, machine, { ...options, entities: kind })).toMatchObject({ entities: 1 });
-      expect(checkUpgrade(machine, machine, options)).toMatchObject({ states: ['a', 'b'], unchecked: [] });
+      const search = () => checkUpgrade(machine, machine, options);
+      if (isOpen) expect(search).toThrow('takes any field of its input');
+      else expect(search()).toMatchObject({ states: ['a', 'b'], unchecked: [] });
     }
   });
 

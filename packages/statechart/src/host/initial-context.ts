@@ -40,6 +40,6 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
   } finally {
     Reflect.set(machine, 'config', config);
   }
-  // Its call of a function must see the step's clock, which the first save no longer has.
+  // By the first save, an entry action may have changed the context.
   if (config === original && made) initialContextOfActor(actor, { machine, context: made });
 }

@@ -63,6 +63,7 @@ export {
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent, outcomeOfStep } from './outcome.ts';
 export { initialFieldNamesFor } from './own-fields.ts';
+export { contextFor } from './placeholder.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
 export { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';

@@ -17,9 +17,9 @@ import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { asRecord } from '../values/as-record.ts';
 import { judgeStep } from './judge.ts';
-import { checkInputIsKnown } from './new-contexts.ts';
 import { type Release, reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
+import { checkInputIsKnown } from './unknown-input.ts';
 import { UnmatchedNames } from './unmatched.ts';
 
 /** Options of `checkUpgrade` for stored entities. */

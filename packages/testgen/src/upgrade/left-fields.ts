@@ -12,6 +12,7 @@ import {
   withoutPaths,
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyStateMachine } from 'xstate';
+import { inputReadsOf } from './input-reads.ts';
 import { LackingFieldError } from './lacking-fields.ts';
 import { describeMisread } from './misread-fields.ts';
 import type { NewContexts } from './new-contexts.ts';
@@ -33,6 +34,10 @@ function checkSpread(context: object, real: NewContexts['real'], removed: readon
       ' if it is the new name, or else give an input without it',
     );
 }
+
+/** The fields of the input that only the first machine reads. */
+const readOnlyBy = (machine: AnyStateMachine, other: AnyStateMachine): string[] =>
+  inputReadsOf(machine).filter((key) => !inputReadsOf(other).includes(key));
 
 /**
  * Describes the stored context fields that only the `old` machine begins with. Throws if one may have been renamed,
@@ -73,9 +78,16 @@ export function leftFieldsOf(
     const gained = gainedFieldsIn(unfilled, formerFields, own.samplePaths);
     const declared = own.declared.union(fieldsOf(before).declared);
     const reached = changes.get(path.length > 0 ? `${actor?.src}` : '');
+    // The inputs may not lead both machines into the branch that keeps a field of the input.
+    const unread = readOnlyBy(before, machine).filter((key) => !own.all.paths.has(key) && hasGone(key));
+    const byReads = {
+      left: leftFieldsIn(original, unread, {}),
+      ...gainedFieldsIn(unfilled, [], readOnlyBy(machine, before)),
+    };
     const renaming =
       describeMisread(original, migrations, reached?.former) ??
       describeRenaming({ stored: original, migrations, left, ...gained }) ??
+      describeRenaming({ stored: original, migrations, ...byReads }) ??
       describeReachedRenaming(
         reached?.changes.filter(({ gone }) => hasGone(gone)),
         original,

@@ -1,4 +1,3 @@
-import { SynodError } from '@synod/protocol';
 import { canonical, isObject, isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { ArgumentSchemas, fieldPathsOf, withDefaults } from '@synod/statechart/internal/host';
@@ -166,15 +165,4 @@ export class NewContexts {
   #contextsFor(inputs: readonly unknown[]): Fields[] {
     return inputs.map(this.#contextFor).filter(isObject);
   }
-}
-
-/** Refuses to pass a machine whose context fields nothing shows. @throws SynodError `UPGRADE_UNCHECKED`. */
-export function checkInputIsKnown(machine: AnyStateMachine, { inputs }: PayloadOptions): void {
-  if (typeof machine.config.context !== 'function' || inputs !== undefined) return;
-  const contexts = new NewContexts(machine, {});
-  if (!contexts.sample || (contexts.isOpenAt('') && !contexts.hasSchema))
-    throw new SynodError(
-      'UPGRADE_UNCHECKED',
-      `The check cannot see a renamed field, because the context of "${machine.id}" comes from an input that it does not know; pass inputs with examples that have every field, or declare schemas.input with a JSON Schema.`,
-    );
 }

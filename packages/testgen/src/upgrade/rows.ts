@@ -3,9 +3,9 @@ import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
 import { type ActorRecord, checkVersions, fromRow } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
-import { checkInputIsKnown } from './new-contexts.ts';
 import { IDLE_HOST } from './restore.ts';
 import type { StoredEntity } from './stored.ts';
+import { checkInputIsKnown } from './unknown-input.ts';
 
 /** A row of the app, with the fields that `load` of `synod/stored` returns. One without a snapshot is skipped. */
 interface UpgradeRow {

@@ -25,10 +25,11 @@ import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
-import { checkInputIsKnown, NewContexts } from './new-contexts.ts';
+import { NewContexts } from './new-contexts.ts';
 import { reachable } from './reachable.ts';
 import { restorerOf, upgradeFailed } from './restore.ts';
 import { checkRowUpgrade, type RowUpgradeOptions, type RowUpgradeReport } from './rows.ts';
+import { checkInputIsKnown, checkNotBothSpread } from './unknown-input.ts';
 import { UnmatchedNames } from './unmatched.ts';
 
 /**
@@ -173,6 +174,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
       { details: { unreached } },
     );
+  checkNotBothSpread(contexts, after, options);
   checkInputIsKnown(after, options);
   if (unchecked.length > 0) checkInputIsKnown(before, options);
   const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
