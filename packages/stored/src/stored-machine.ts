@@ -57,6 +57,7 @@ export function storedMachineIn<TMachine extends AnyStateMachine, TRevision, TId
       checkOptions('get', given, 'rows');
       const rows = given?.rows ?? settings.rows;
       checkRows('option rows', rows);
+      checkId(id);
       const name = nameOf(id);
       const row = withSnapshot(checkLoaded(name, await rows.load(id)));
       if (!row) return undefined;
@@ -76,8 +77,14 @@ export function storedMachineIn<TMachine extends AnyStateMachine, TRevision, TId
   return stored as never;
 }
 
+/** Some libraries ignore a condition whose value is missing, and would load another's row. */
+function checkId(id: unknown): void {
+  if (id === undefined || id === null) throw invalidError('id', `pass the id of a row, not ${id}`);
+}
+
 function perform(shared: Shared, id: unknown, task: Task, options: CallOptions = {}): Promise<StoredResult> {
   const { rows, defer } = options;
+  checkId(id);
   if (defer !== undefined && typeof defer !== 'function') throw invalidError('option defer', 'use a function');
   if (rows) checkRows('option rows', rows);
   if (rows && !defer) throw invalidError('options', 'with rows, pass defer too, and run the effects after the COMMIT');

@@ -312,6 +312,16 @@ describe('a refusal', () => {
     });
   });
 
+  it.each([undefined, null])('refuses the id %s before it loads a row', async (id) => {
+    let loads = 0;
+    const stored = table.open(machine, { load: () => void loads++ });
+    const refusal = { code: 'STORED_INVALID', message: expect.stringContaining(`not ${id}`) };
+    for (const method of ['get', 'create', 'wake', 'retry'] as const)
+      await expect(stored[method](id as never)).rejects.toMatchObject(refusal);
+    await expect(stored.send(id as never, { type: 'GO' })).rejects.toMatchObject(refusal);
+    expect(loads).toBe(0);
+  });
+
   it.each(['xstate.stop', 'xstate.done.actor.charge'])("meets XState's own event %s", async (type) => {
     const { table, stored } = await created(createMachine({ on: { '*': { actions: assign({ isTaken: true }) } } }));
     await expect(stored.send('1', { type })).rejects.toMatchObject({ code: 'STORED_INVALID', definite: true });
