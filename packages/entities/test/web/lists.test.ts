@@ -83,19 +83,27 @@ describe('a list', () => {
     expect(await get('ann', 'list=all&rows=true')).toMatchObject({ ids: [0, 4], error: { status: 500 } });
   });
 
-  it.each([1, 20])('of %i items reveals no entity on which the main view fails', async (limit) => {
-    const lists = { all: { query: () => ({}), count: true } };
-    const pageOf = async (failure: () => unknown) => {
-      const view = (_: unknown, __: unknown, id: string) => (id === 'c0003' ? failure() : {});
-      const { get, logs } = await servedLists(5, { view, lists });
-      return { page: await get('ann', `list=all&limit=${limit}`), logs };
-    };
-    const hidden = await pageOf(() => false);
-    const failed = await pageOf(throwSecret);
-    expect(failed.page).toEqual(hidden.page);
-    expect(failed.page.count).toBe(4);
-    expect(failed.logs).toMatchObject([{ text: expect.stringContaining('The option "view"') }]);
-  });
+  it.each([1, 20])(
+    'of %i items has an error and no count if the main view fails, but names no entity',
+    async (limit) => {
+      const lists = { all: { query: () => ({}), count: true } };
+      const pageOf = async (failure: () => unknown) => {
+        const view = (_: unknown, __: unknown, id: string) => (id === 'c0003' ? failure() : {});
+        const { get, logs } = await servedLists(5, { view, lists });
+        return { page: await get('ann', `list=all&limit=${limit}`), logs };
+      };
+      const hidden = await pageOf(() => false);
+      const failed = await pageOf(throwSecret);
+      expect(hidden.page.count).toBe(4);
+      expect(failed.page).toEqual({
+        ...hidden.page,
+        count: undefined,
+        error: expect.objectContaining({ status: 500 }),
+      });
+      expect(JSON.stringify(failed.page.error)).not.toMatch(/c0003|secret/i);
+      expect(failed.logs).toMatchObject([{ text: expect.stringContaining('The option "view"') }]);
+    },
+  );
 
   it.each([
     [{ where: { team: 'a' } }, []],

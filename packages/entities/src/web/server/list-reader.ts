@@ -1,5 +1,4 @@
 import { inspect } from 'node:util';
-import { unlessThrown } from '@synod/statechart/internal';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { isUnmigrated } from '../../client/snapshot-copy.ts';
 import { entityLabel, entityTooNewError } from '../../shared/errors.ts';
@@ -113,7 +112,7 @@ export class ListReader {
     return {
       items: visible.slice(0, limit).map(({ item }) => item as TaggedItem),
       hasMore: visible.length > limit,
-      ...(this.#options.count && !isCutOff && count),
+      ...(this.#options.count && !error && count),
       ...(error && { error }),
     };
   }
@@ -194,7 +193,7 @@ export class ListReader {
     try {
       return { isVisible: this.#service.viewOf(id, stored.snapshot, caller, this.#options.view) !== undefined };
     } catch (cause) {
-      return this.#failed(id, stored.snapshot, cause);
+      return this.#failed(cause);
     }
   }
 
@@ -205,14 +204,12 @@ export class ListReader {
       const tag = fingerprint(JSON.stringify([id, shown.view, shown.can])).slice(0, TAG_LENGTH);
       return { isVisible: true, snapshot, item: { id, ...shown, tag } };
     } catch (cause) {
-      return { ...this.#failed(id, snapshot, cause), snapshot };
+      return { ...this.#failed(cause), snapshot };
     }
   }
 
-  /** Logs the failure of a view. The caller learns of it only if the main view allows the entity. */
-  #failed(id: string, snapshot: EntitySnapshot, cause: unknown): Verdict {
-    const error = this.#service.report(cause);
-    const isAllowed = unlessThrown(() => this.#service.viewOf(id, snapshot, this.#caller)) !== undefined;
-    return { isVisible: false, ...(isAllowed && { error }) };
+  /** Logs the failure of a view. The caller learns that the list may lack an entity, but not which. */
+  #failed(cause: unknown): Verdict {
+    return { isVisible: false, error: this.#service.report(cause) };
   }
 }
