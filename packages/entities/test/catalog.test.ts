@@ -77,6 +77,7 @@ test('wrong and unknown conditions are refused', async () => {
   for (const query of [{ owner: 'ann' }, { owner: undefined }, { version: 1, stat: 'paid' }, 'paid'] as never[]) {
     await expect(claims.list(query).next()).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
     await expect(claims.count(query)).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
+    await expect(Object(claims).summary({ where: query })).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
   }
 });
 

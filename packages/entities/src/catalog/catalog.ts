@@ -1,4 +1,5 @@
-import { adviceFor, checkOptions } from '@synod/statechart/internal';
+import { SynodError } from '@synod/protocol';
+import { adviceFor, checkOptions, isPlainObject } from '@synod/statechart/internal';
 import { stateIndexOf } from '@synod/statechart/internal/host';
 import type { EntityCounts, EntityListQuery } from '../api/list-types.ts';
 import type { EntityTrouble } from '../api/trouble-types.ts';
@@ -185,7 +186,13 @@ export function catalogOf(
     async *exactPages(filters) {
       yield* pagesToCount(kindRows, filters, await gaps.find({ filters, use: 'list' }));
     },
-    summary: async () => summarize(await troubleSource()),
+    async summary(given?: unknown) {
+      // As a callback, it may get an object of another library.
+      const condition = isPlainObject(given) && KEYS.split(' ').find((key) => key in given);
+      if (condition)
+        throw new SynodError('OPTION_UNKNOWN', `summary has no option "${condition}"; it covers all entities.`);
+      return summarize(await troubleSource());
+    },
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal');
       return migrateEntities(settings, parts, stored, options).finally(() => kindRows.census.forget());

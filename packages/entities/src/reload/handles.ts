@@ -26,7 +26,7 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
       yield* await kind.call((api) => api.list(query));
     },
     count: (query) => kind.call((api) => api.count(query)),
-    summary: () => kind.call((api) => api.summary()),
+    summary: (...given) => kind.call((api) => api.summary(...given)),
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
     erase: (id, options) => kind.call((api) => api.erase(id, options)),
     keptMessages: {
