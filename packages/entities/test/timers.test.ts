@@ -2,7 +2,7 @@
 
 import { deadline } from '@synod/protocol';
 import { cron } from '@synod/protocol/cron';
-import { type Clock, createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
+import { type Clock, createMemoryStorage, createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   type AnyStateMachine,
@@ -496,7 +496,7 @@ it('Date follows the clock in steps and migrations, but not in promises and call
   };
   const machine = chart(
     {
-      context: () => note('context'),
+      context: () => ({ times: [Date.now(), new Date()] }),
       entry: [assign(() => note('assign')), () => note('action')],
       invoke: ['promise', 'callback'].map((src) => ({ src, input: () => note('input') })),
       on: { PING: { guard: () => !note('guard') } },
@@ -509,10 +509,11 @@ it('Date follows the clock in steps and migrations, but not in promises and call
     },
   );
   await host.advance(DAY);
-  await (await host.deploy(machine)).create();
-  const migrate = { 1: { context: () => note('migration') } };
+  const created = await (await host.deploy(machine)).create();
+  expect(created.context).toEqual({ times: [START + DAY, new Date(START + DAY)] });
+  const migrate = { 1: { context: (old: object) => ({ ...old, ...note('migration') }) } };
   await (await host.deploy(machine, { version: 2, migrate })).send({ type: 'PING' });
-  const inStep = { context: true, assign: true, action: true, input: true, guard: true, migration: true };
+  const inStep = { assign: true, action: true, input: true, guard: true, migration: true };
   expect(seen).toEqual({ ...inStep, promise: false, callback: false });
   expect([Date, Date.now, new Date().constructor]).toEqual([RealDate, realNow, RealDate]);
 });
@@ -538,6 +539,21 @@ describe('a custom action that returns', () => {
     expect(await transfer(action)).toMatchObject({ refusal, cents: 30 });
   });
 
+  it('nothing, but calls sendToEntity, fails the call', async () => {
+    const refusal = expect.stringContaining('"credit" of the machine "plan" calls sendToEntity(), whose result never');
+    for (const action of [() => void credit(), async () => credit()])
+      expect(await transfer(action)).toMatchObject({ refusal, cents: 30 });
+  });
+
+  it('nothing keeps its step if it opens a machine with sendToEntity', async () => {
+    const system = await createSystem({ node: 'other', storage: createMemoryStorage(), log() {} });
+    const opened: Promise<unknown>[] = [];
+    const open = () => void opened.push(entities({ system, name: 'tenant', machine: chart({ entry: credit() }) }));
+    expect(await transfer(open)).toEqual({ refusal: undefined, cents: 0, codes: [] });
+    expect(await Promise.all(opened)).toHaveLength(1);
+    await system.shutdown();
+  });
+
   it('an action from enqueueActions fails the call, unless it has enqueued it', async () => {
     const refusal = expect.stringContaining('returns an action, which never runs; pass it to enqueue()');
     expect(await transfer(enqueueActions(credit))).toMatchObject({ refusal, cents: 30 });
@@ -546,7 +562,7 @@ describe('a custom action that returns', () => {
   });
 
   it.each([
-    ['a promise of an action', async () => credit(), ['ACTION_RETURNED']],
+    ['a promise of an action', () => Promise.resolve().then(credit), ['ACTION_RETURNED']],
     ['another function', () => () => {}, []],
   ])('%s keeps its step', async (_, action, codes) => {
     expect(await transfer(action)).toEqual({ refusal: undefined, cents: 0, codes });

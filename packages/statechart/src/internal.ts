@@ -162,7 +162,7 @@ export {
   localPrototypeOf,
 } from './realms.ts';
 export { replaceProperty } from './replace-property.ts';
-export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
+export { describeReturnedAction, isReturnedAction, noteMadeAction } from './returned-action.ts';
 export { type Effects, type RuleSet, rulesFor } from './rules.ts';
 export { describeIssues, fieldOfIssue } from './schema-issues.ts';
 export { callerOf, receivedAt, senderOf, withCaller, withReceipt, withSender } from './sender.ts';

@@ -1,6 +1,6 @@
 import { type Address, type Message, sendToActor } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, noteMadeAction } from '@synod/statechart/internal';
 import type {
   AnyActorLogic,
   EventFromLogic,
@@ -75,6 +75,7 @@ export function sendToEntity<
   } = {},
 ): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage, Address, TParams>> {
   checkOptions('sendToEntity', options, 'input optional');
+  noteMadeAction('sendToEntity');
   const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage, Address, TParams>(
     ENTITY_OUTBOX,
     (args, params) => {

@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import { noteMadeAction } from '@synod/statechart/internal';
 import { copyData } from '@synod/statechart/internal/host';
 import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
@@ -60,6 +61,8 @@ const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
 export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
   options: EntitiesOptions<TMachine, TFields>,
 ): Promise<EntitiesApi<TMachine, TFields>> {
+  // An action may have built this machine.
+  noteMadeAction();
   checkNodeOptions('entities', options, ENTITIES_OPTIONS);
   const settings = readEntitySettings(options as EntitiesOptions);
   warnOfConflicts(settings);

@@ -2,7 +2,7 @@ import type { AnyActorScope, AnyStateMachine, EventObject, InspectionEvent, Snap
 import { nameOfAction } from '../changed-in-place.ts';
 import { isMachine } from '../open/functions.ts';
 import { isPlainObject, isPromise } from '../realms.ts';
-import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
+import { describeIdleCall, describeReturnedAction, isReturnedAction, watchMadeActions } from '../returned-action.ts';
 import { KEEPER } from '../returned-promise.ts';
 import { refuseXState6 } from '../supported.ts';
 import { hookAssigns } from './assign-hook.ts';
@@ -168,11 +168,10 @@ function deferred(actor: InternalActor, action: Action, keeper: ContextKeeper): 
   keeper.track(actor, action.info.context);
   const nameOf = () => nameOfAction(actor.logic as AnyStateMachine, action.exec, action.type);
   const run = () => {
-    const checked = checkResult(
-      actor,
-      action,
-      keeper.run(place, nameOf, () => call(action)),
-    );
+    const onIdle = (name: string) =>
+      of(actor).onActionReturned(describeIdleCall(action.type, Object(actor.logic).id, name), false);
+    const result = keeper.run(place, nameOf, () => watchMadeActions(() => call(action), onIdle));
+    const checked = checkResult(actor, action, result);
     if (!checked) return;
     const pending = keeper.watchAsync(place, nameOf, checked, (text) => of(actor).onLateChange(text));
     catchRejection(pending, (error) => of(actor).onStrayError(actor, error, false));
