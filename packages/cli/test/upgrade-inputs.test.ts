@@ -248,6 +248,23 @@ describe('a function that parses its input', () => {
     }
   });
 
+  it('does not pass with inputs that lead the old machine only to its error', () => {
+    const closed = (flag: string) => {
+      const schema = v.strictObject({ id: v.pipe(v.string(), v.uuid()), [flag]: v.boolean() });
+      return chart((input) =>
+        v.safeParse(schema, input).success ? { [flag]: input[flag], error: null } : { error: 'invalid' },
+      );
+    };
+    const inputs = [{ id: crypto.randomUUID(), isPrivate: true }];
+    expect(() => checkUpgrade(closed('hidden'), closed('isPrivate'), { inputs })).toThrow('examples of both versions');
+  });
+
+  it('gets its inputs from a schema in the option inputs', () => {
+    const inputs = schemaOf('hidden');
+    expect(checkUpgrade(strict('hidden'), strict('hidden'), { inputs }).snapshots).toBeGreaterThan(0);
+    expect(() => checkUpgrade(strict('hidden'), strict('hidden', 'isPrivate'), { inputs })).toThrow('has gone');
+  });
+
   it.each([tolerant, strict])('passes if only the input has another name (%#)', async (machineWith) => {
     const after = machineWith('isPrivate', 'hidden');
     const options = { inputs: [old, renamed] };

@@ -13,3 +13,7 @@ export const inputReadsOf = memoizeWeak((machine: AnyStateMachine): readonly str
   if (typeof context === 'function') contextFor(context as never, empty);
   return [...reads];
 });
+
+/** The fields of the input that only the first machine reads. */
+export const readOnlyBy = (machine: AnyStateMachine, other: AnyStateMachine): string[] =>
+  inputReadsOf(machine).filter((key) => !inputReadsOf(other).includes(key));

@@ -12,7 +12,7 @@ import {
   withoutPaths,
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyStateMachine } from 'xstate';
-import { inputReadsOf } from './input-reads.ts';
+import { readOnlyBy } from './input-reads.ts';
 import { LackingFieldError } from './lacking-fields.ts';
 import { describeMisread } from './misread-fields.ts';
 import type { NewContexts } from './new-contexts.ts';
@@ -34,10 +34,6 @@ function checkSpread(context: object, real: NewContexts['real'], removed: readon
       ' if it is the new name, or else give an input without it',
     );
 }
-
-/** The fields of the input that only the first machine reads. */
-const readOnlyBy = (machine: AnyStateMachine, other: AnyStateMachine): string[] =>
-  inputReadsOf(machine).filter((key) => !inputReadsOf(other).includes(key));
 
 /**
  * Describes the stored context fields that only the `old` machine begins with. Throws if one may have been renamed,

@@ -49,6 +49,8 @@ export class NewContexts {
   /** The paths of those fields. */
   readonly declared: ReadonlySet<string>;
   readonly all: FieldIndex;
+  /** The inputs of the options, or some that are drawn from them. */
+  readonly given: readonly unknown[];
   /** The contexts for the given inputs. */
   readonly real: readonly Fields[];
   /** A context with the fields that it has for any input. Undefined if no input starts the machine. */
@@ -68,9 +70,10 @@ export class NewContexts {
     const arbitrary = isStandardSchema(schema) && unlessThrown(() => schemaArbitrary(schema, EACH));
     const drawn = arbitrary ? simplestFirst(distinctByValue(fc.sample(arbitrary, { seed: 1, numRuns: DRAWS }))) : [];
     const generated = unlessThrown(() => createPayloads(machine).inputs) ?? [{}];
-    const given = Array.isArray(inputs) ? inputs : [];
+    const given = Array.isArray(inputs) ? inputs : inputs ? createPayloads(machine, { inputs }).inputs : [];
     const schemas = ArgumentSchemas.of(machine, { code: 'PAYLOAD_REFUSED' });
     const parse = (input: unknown) => schemas?.parseInput('the machine', input);
+    this.given = given;
     this.#inputs = [...given, ...generated, ...drawn];
     this.hasSchema = isStandardSchema(schema) && this.#inputs.some((input) => unlessThrown(() => [parse(input)]));
     this.inputFor = (input) => (this.hasSchema ? parse(input) : input);

@@ -12,17 +12,22 @@ const unknownInputError = ({ id }: AnyStateMachine, why: string): SynodError =>
 
 const isBareSpread = (contexts: NewContexts): boolean => contexts.isOpenAt('') && !contexts.hasSchema;
 
-/** Whether all inputs give one context, as when a function returns an error for each. */
-const isAlike = ({ all }: NewContexts): boolean =>
-  new Set(all.objects.get('')?.map((each) => canonical(each))).size < 2;
+/** Whether the given and the generated inputs all give one context, as when a function returns an error for each. */
+function isAlike({ all, real }: NewContexts): boolean {
+  const contexts = all.objects.get('') ?? [];
+  return contexts.length > real.length && new Set(contexts.map((each) => canonical(each))).size === 1;
+}
 
 /** @throws SynodError `UPGRADE_UNCHECKED` if no input shows the fields of a machine. */
 export function checkInputIsKnown(machine: AnyStateMachine, options: PayloadOptions): void {
   if (typeof machine.config.context !== 'function') return;
   const contexts = new NewContexts(machine, options);
+  const isUntried = (key: string) => !contexts.given.some((input) => key in Object(input));
   const isUnknown =
-    options.inputs === undefined && (isBareSpread(contexts) || (inputReadsOf(machine).length > 0 && isAlike(contexts)));
-  if (isUnknown || (!contexts.sample && contexts.real.length === 0))
+    (options.inputs === undefined && isBareSpread(contexts)) ||
+    (inputReadsOf(machine).some(isUntried) && isAlike(contexts)) ||
+    (!contexts.sample && contexts.real.length === 0);
+  if (isUnknown)
     throw unknownInputError(
       machine,
       'comes from an input that it does not know; pass inputs with examples of both versions that have every field, or declare schemas.input with a JSON Schema',

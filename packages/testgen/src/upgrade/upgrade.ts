@@ -25,6 +25,7 @@ import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
+import { readOnlyBy } from './input-reads.ts';
 import { NewContexts } from './new-contexts.ts';
 import { reachable } from './reachable.ts';
 import { restorerOf, upgradeFailed } from './restore.ts';
@@ -176,7 +177,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
     );
   checkNotBothSpread(contexts, after, options);
   checkInputIsKnown(after, options);
-  if (unchecked.length > 0) checkInputIsKnown(before, options);
+  if (unchecked.length + readOnlyBy(before, after).length > 0) checkInputIsKnown(before, options);
   const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
   return {
     snapshots,
