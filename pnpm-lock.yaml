@@ -22,8 +22,8 @@ catalogs:
       specifier: ^12.4.0
       version: 12.4.0
     '@microsoft/api-extractor':
-      specifier: ^7.61.3
-      version: 7.61.3
+      specifier: ^7.61.4
+      version: 7.61.4
     '@nats-io/jetstream':
       specifier: ^3.5.0
       version: 3.5.0
@@ -193,8 +193,8 @@ catalogs:
       specifier: ^3.2.0
       version: 3.2.0
     hono:
-      specifier: ^5.0.9
-      version: 5.0.9
+      specifier: ^5.0.10
+      version: 5.0.10
     immutable:
       specifier: ^5.2.1
       version: 5.2.1
@@ -235,8 +235,8 @@ catalogs:
       specifier: ^4.4.0
       version: 4.4.0
     preact:
-      specifier: ^11.3.0
-      version: 11.3.0
+      specifier: ^11.3.1
+      version: 11.3.1
     prom-client:
       specifier: ^15.1.3
       version: 15.1.3
@@ -316,8 +316,8 @@ catalogs:
       specifier: npm:xstate@6.0.0-alpha.52
       version: 6.0.0-alpha.52
     zod:
-      specifier: ^4.7.3
-      version: 4.7.3
+      specifier: ^4.7.4
+      version: 4.7.4
 
 pnpmfileChecksum: sha256-EljiHtq6kcRkiMFdFaoeEF0gY9RgDbIzE0xCc8Kjrus=
 
@@ -439,7 +439,7 @@ importers:
     dependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.5.1
@@ -473,7 +473,7 @@ importers:
         version: 12.4.0
       '@preact/signals':
         specifier: 'catalog:'
-        version: 2.12.0(preact@11.3.0)
+        version: 2.12.0(preact@11.3.1)
       '@statelyai/inspect':
         specifier: 'catalog:'
         version: 0.7.3(xstate@5.33.5)
@@ -527,7 +527,7 @@ importers:
         version: 0.13.0
       preact:
         specifier: 'catalog:'
-        version: 11.3.0
+        version: 11.3.1
       react:
         specifier: 'catalog:'
         version: 19.3.1
@@ -594,7 +594,7 @@ importers:
         version: 0.8.1
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@statelyai/inspect':
         specifier: 'catalog:'
         version: 0.7.3(xstate@5.33.5)
@@ -823,7 +823,7 @@ importers:
     dependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@synod/files':
         specifier: workspace:^
         version: link:../files
@@ -859,7 +859,7 @@ importers:
         version: 15.1.0
       hono:
         specifier: 'catalog:'
-        version: 5.0.9
+        version: 5.0.10
       rxjs:
         specifier: 'catalog:'
         version: 7.8.2
@@ -874,13 +874,13 @@ importers:
     devDependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@mermaid-js/tiny':
         specifier: 'catalog:'
         version: 12.4.0
       '@microsoft/api-extractor':
         specifier: 'catalog:'
-        version: 7.61.3(@types/node@26.6.13)
+        version: 7.61.4(@types/node@26.6.13)
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
@@ -985,7 +985,7 @@ importers:
         version: 2.0.0
       hono:
         specifier: 'catalog:'
-        version: 5.0.9
+        version: 5.0.10
       jiti:
         specifier: 'catalog:'
         version: 2.7.0
@@ -1058,7 +1058,7 @@ importers:
     devDependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@opentelemetry/sdk-trace-node':
         specifier: 'catalog:'
         version: 2.12.2(@opentelemetry/api@1.9.1)
@@ -1085,7 +1085,7 @@ importers:
         version: 4.11.1
       hono:
         specifier: 'catalog:'
-        version: 5.0.9
+        version: 5.0.10
       kysely:
         specifier: 'catalog:'
         version: 0.29.10
@@ -1193,7 +1193,7 @@ importers:
     dependencies:
       '@hono/node-server':
         specifier: 'catalog:'
-        version: 2.2.0(hono@5.0.9)
+        version: 2.2.0(hono@5.0.10)
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
@@ -1223,7 +1223,7 @@ importers:
         version: 4.1.5
       hono:
         specifier: 'catalog:'
-        version: 5.0.9
+        version: 5.0.10
       immutable:
         specifier: 'catalog:'
         version: 5.2.1
@@ -1356,7 +1356,7 @@ importers:
         version: 5.33.5
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
 
   packages/rpc:
     dependencies:
@@ -1396,7 +1396,7 @@ importers:
         version: 5.33.5
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
 
   packages/simulator:
     dependencies:
@@ -1604,7 +1604,7 @@ importers:
         version: xstate@6.0.0-alpha.52
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
 
   packages/torture:
     dependencies:
@@ -2266,12 +2266,12 @@ packages:
     resolution: {integrity: sha512-cII7fR5OzFkskAY3AYYOR7q0Hk3ZFEZS4Gu3h5tSxgHnOpoyhpzYScPUifyOx2voCuIGpjkQKPJ2NxjTiozXKQ==}
     engines: {node: '>=22.12.0'}
 
-  '@microsoft/api-extractor-model@7.33.21':
-    resolution: {integrity: sha512-ZuriE0KvLcS+OGwClo4dregx4BZGfh+IDfCR9neh9U0WKyJZNgWkdELGtsL0YaFlXbLLZ11E4UiBy4OI7HMq8g==}
+  '@microsoft/api-extractor-model@7.33.22':
+    resolution: {integrity: sha512-bS1vGF+Gy1WPkoCgBaLnyfdnLfjGKoGx0crCOmJCzW1PZZ4dQr0yp9mjxQzqVcjQQp95FOpWDip7oBlfIl6Zaw==}
     engines: {node: '>=20.9.0'}
 
-  '@microsoft/api-extractor@7.61.3':
-    resolution: {integrity: sha512-UO1jG4Bx8vQjMR1IhAuUCaya9u1msZ1MRK10k5BHKFaoaPz9obvNnBlojMNZ95Q1vlczq/EKQXgBMpOlc+Xc6g==}
+  '@microsoft/api-extractor@7.61.4':
+    resolution: {integrity: sha512-vzRnqa/cXMC+No+BnsPhyYH6WINs9TRfzpmtfBOYTsgl1FTMWdhKsFseOniLxu29mICp9v2FOpzmwBQZjz2wiw==}
     engines: {node: '>=20.9.0'}
     hasBin: true
 
@@ -2829,8 +2829,8 @@ packages:
     cpu: [x64]
     os: [win32]
 
-  '@rushstack/node-core-library@5.26.1':
-    resolution: {integrity: sha512-nYd0MgVTljuDKzIc5h4H8gZu5YbNGQGqDbPK7WGHoN15X0YAIMEbcQqPhwHTecvIWVki/fmrPMSG4/wvMf2G3A==}
+  '@rushstack/node-core-library@5.27.0':
+    resolution: {integrity: sha512-0n/zCZiM/KyWC5DbQGr2UDAxh2mxgG8+61pHCo5MOQ0oeSCpnKQD2DHYKjp0uk/szfJYzl+fx6Or5CjOk+r7NA==}
     engines: {node: '>=20.9.0'}
     peerDependencies:
       '@types/node': '*'
@@ -2838,8 +2838,9 @@ packages:
       '@types/node':
         optional: true
 
-  '@rushstack/problem-matcher@0.2.1':
-    resolution: {integrity: sha512-gulfhBs6n+I5b7DvjKRfhMGyUejtSgOHTclF/eONr8hcgF1APEDjhxIsfdUYYMzC3rvLwGluqLjbwCFZ8nxrog==}
+  '@rushstack/problem-matcher@0.2.2':
+    resolution: {integrity: sha512-f8hcFDyekhdlAbjRWB7VdBEhY3dwdWVLX4EVI6V1AvF06u3qWPGuzYnstJ0LZyTnVhg+cEr4HG40CtHpETJS+Q==}
+    engines: {node: '>=20.9.0'}
     peerDependencies:
       '@types/node': '*'
     peerDependenciesMeta:
@@ -2850,8 +2851,8 @@ packages:
     resolution: {integrity: sha512-SHZdzc9b2ptUb5uvRWALtAceD/QKZ4UAnZjcaKviTMPmHBnW14gs7XDocn6sDv2EqgnxxFPFkpV7/I3cUijCbw==}
     engines: {node: '>=20.9.0'}
 
-  '@rushstack/terminal@0.24.13':
-    resolution: {integrity: sha512-lXfkPLvzsYy9tZh5YjrpIRfA/mfqXzaDZVa1Ahh3A/OhTTzxzkaQjqwaXSg7zvyiMpow7S5Vtb0/WMmzwkHmTg==}
+  '@rushstack/terminal@0.24.14':
+    resolution: {integrity: sha512-W/QPktXr/7kPpfZ/grpInb4L8BeL8015p8BpYHky7TETS2eblUD2Xgoamosts73j+beOMVoU4A2ERLueDtSoIA==}
     engines: {node: '>=20.9.0'}
     peerDependencies:
       '@types/node': '*'
@@ -2859,8 +2860,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@rushstack/ts-command-line@5.3.23':
-    resolution: {integrity: sha512-eweYNGcpy7WS3b7a3Ayvnvche3uYBBLLeyqc35UYBwYL6Ek0uP45NNZOHTOmFC0kLDJHoonY96vxUppJtrYWIA==}
+  '@rushstack/ts-command-line@5.3.24':
+    resolution: {integrity: sha512-2hHp0T/du+vWTIBPHctgV3aoDWOGDtGnIXaDi5tdMIPRbgoDz7SvwMd3nK7DTqweZTCjMb3Nu+IuSkkFa8T/BQ==}
     engines: {node: '>=20.9.0'}
 
   '@seriousme/openapi-schema-validator@2.12.0':
@@ -4095,8 +4096,8 @@ packages:
   hast-util-whitespace@3.0.0:
     resolution: {integrity: sha512-88JUN06ipLwsnv+dVn+OIYOvAuvBMy/Qoi6O7mQHxdPXpjy+Cd6xRkWwux7DKO+4sYILtLBRIKgsdpS2gQc7qw==}
 
-  hono@5.0.9:
-    resolution: {integrity: sha512-J7sonTp50wpQTaiq7zAhKtBbkGMEdZ6/krYQVXItTSCd/DOg9sV9XbLakgJU7PBYatNLeiRpmtrKUzHs0PUejg==}
+  hono@5.0.10:
+    resolution: {integrity: sha512-OH31GpzzgCwmOhDeKvGfl32/CSjhB9KfvDuBvw3uruuLIWWwPjlTCiiflUaKzp2ejLBwGfv5uyRE/ZtJSMVfRw==}
     engines: {node: '>=22.12.0'}
 
   hookable@5.5.3:
@@ -4573,8 +4574,8 @@ packages:
       preact-render-to-string:
         optional: true
 
-  preact@11.3.0:
-    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+  preact@11.3.1:
+    resolution: {integrity: sha512-LYBONQanuHO4xFk76Si0SwcLI4myGBcRo9pO/DVT3j9OBUQw/JfYgR5rLoAIQYF+oREtJtKHFMiGCPQid9mZFg==}
     peerDependencies:
       preact-render-to-string: '>=6.7.0'
     peerDependenciesMeta:
@@ -5321,8 +5322,8 @@ packages:
   zimmerframe@1.1.5:
     resolution: {integrity: sha512-msJxIvYDYcoNL+PJsu+7qmpDWsYmAxTY+2TNYXXF0hzBzBk0BMecOqDOG/EckUoKCuKwObfbugIl8QpqHDXeFA==}
 
-  zod@4.7.3:
-    resolution: {integrity: sha512-N4x3/CJyZ+SUb0j05mCS8dRe/mL6/w+GfKgDUOInZ1SodEziD5XvzyuvjafW3T1zQsOFm0BFiXnY+DzH99U79g==}
+  zod@4.7.4:
+    resolution: {integrity: sha512-Zg2ELt04O4gl2YtJPEsC5je428+/edPpaegUxHdqZ39kj+NrVK3wQVhm10bcAXkr5fRwSLjLrExl6IiUnJnJyA==}
 
   zrender@6.1.0:
     resolution: {integrity: sha512-oEGMDB6pOP2S6OwRR4PdVv610zrjnA3Bh+JnSG12fYJlBKjtNAoEb5fSUoCOOINlH96I2fU38/A2UpRKs67xYQ==}
@@ -5628,9 +5629,9 @@ snapshots:
 
   '@harperfast/extended-iterable@1.0.3': {}
 
-  '@hono/node-server@2.2.0(hono@5.0.9)':
+  '@hono/node-server@2.2.0(hono@5.0.10)':
     dependencies:
-      hono: 5.0.9
+      hono: 5.0.10
 
   '@iconify-json/simple-icons@1.2.106':
     dependencies:
@@ -5684,23 +5685,23 @@ snapshots:
 
   '@mermaid-js/tiny@12.4.0': {}
 
-  '@microsoft/api-extractor-model@7.33.21(@types/node@26.6.13)':
+  '@microsoft/api-extractor-model@7.33.22(@types/node@26.6.13)':
     dependencies:
       '@microsoft/tsdoc': 0.17.1
       '@microsoft/tsdoc-config': 0.18.3
-      '@rushstack/node-core-library': 5.26.1(@types/node@26.6.13)
+      '@rushstack/node-core-library': 5.27.0(@types/node@26.6.13)
     transitivePeerDependencies:
       - '@types/node'
 
-  '@microsoft/api-extractor@7.61.3(@types/node@26.6.13)':
+  '@microsoft/api-extractor@7.61.4(@types/node@26.6.13)':
     dependencies:
-      '@microsoft/api-extractor-model': 7.33.21(@types/node@26.6.13)
+      '@microsoft/api-extractor-model': 7.33.22(@types/node@26.6.13)
       '@microsoft/tsdoc': 0.17.1
       '@microsoft/tsdoc-config': 0.18.3
-      '@rushstack/node-core-library': 5.26.1(@types/node@26.6.13)
+      '@rushstack/node-core-library': 5.27.0(@types/node@26.6.13)
       '@rushstack/rig-package': 0.7.4
-      '@rushstack/terminal': 0.24.13(@types/node@26.6.13)
-      '@rushstack/ts-command-line': 5.3.23(@types/node@26.6.13)
+      '@rushstack/terminal': 0.24.14(@types/node@26.6.13)
+      '@rushstack/ts-command-line': 5.3.24(@types/node@26.6.13)
       diff: 8.0.4
       minimatch: 11.0.28
       resolve: 1.22.14
@@ -5963,10 +5964,10 @@ snapshots:
 
   '@preact/signals-core@1.15.0': {}
 
-  '@preact/signals@2.12.0(preact@11.3.0)':
+  '@preact/signals@2.12.0(preact@11.3.1)':
     dependencies:
       '@preact/signals-core': 1.15.0
-      preact: 11.3.0
+      preact: 11.3.1
 
   '@protobufjs/aspromise@1.1.2': {}
 
@@ -6138,7 +6139,7 @@ snapshots:
   '@rollup/rollup-win32-x64-msvc@4.71.1':
     optional: true
 
-  '@rushstack/node-core-library@5.26.1(@types/node@26.6.13)':
+  '@rushstack/node-core-library@5.27.0(@types/node@26.6.13)':
     dependencies:
       ajv: 8.20.0
       ajv-draft-04: 1.0.0(ajv@8.20.0)
@@ -6150,7 +6151,7 @@ snapshots:
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@rushstack/problem-matcher@0.2.1(@types/node@26.6.13)':
+  '@rushstack/problem-matcher@0.2.2(@types/node@26.6.13)':
     optionalDependencies:
       '@types/node': 26.6.13
 
@@ -6159,17 +6160,17 @@ snapshots:
       jju: 1.4.0
       resolve: 1.22.14
 
-  '@rushstack/terminal@0.24.13(@types/node@26.6.13)':
+  '@rushstack/terminal@0.24.14(@types/node@26.6.13)':
     dependencies:
-      '@rushstack/node-core-library': 5.26.1(@types/node@26.6.13)
-      '@rushstack/problem-matcher': 0.2.1(@types/node@26.6.13)
+      '@rushstack/node-core-library': 5.27.0(@types/node@26.6.13)
+      '@rushstack/problem-matcher': 0.2.2(@types/node@26.6.13)
       supports-color: 8.1.1
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@rushstack/ts-command-line@5.3.23(@types/node@26.6.13)':
+  '@rushstack/ts-command-line@5.3.24(@types/node@26.6.13)':
     dependencies:
-      '@rushstack/terminal': 0.24.13(@types/node@26.6.13)
+      '@rushstack/terminal': 0.24.14(@types/node@26.6.13)
       '@types/argparse': 1.0.38
       argparse: 1.0.10
       string-argv: 0.3.2
@@ -7232,7 +7233,7 @@ snapshots:
     dependencies:
       '@types/hast': 3.0.5
 
-  hono@5.0.9: {}
+  hono@5.0.10: {}
 
   hookable@5.5.3: {}
 
@@ -7625,7 +7626,7 @@ snapshots:
 
   preact@10.29.8: {}
 
-  preact@11.3.0: {}
+  preact@11.3.1: {}
 
   prom-client@15.1.3:
     dependencies:
@@ -8380,7 +8381,7 @@ snapshots:
 
   zimmerframe@1.1.5: {}
 
-  zod@4.7.3: {}
+  zod@4.7.4: {}
 
   zrender@6.1.0:
     dependencies:

@@ -23,7 +23,7 @@ catalog:
   "@grpc/proto-loader": ^0.8.1
   "@hono/node-server": ^2.2.0
   "@mermaid-js/tiny": ^12.4.0
-  "@microsoft/api-extractor": ^7.61.3
+  "@microsoft/api-extractor": ^7.61.4
   "@standard-schema/spec": ^1.1.0
   "@statelyai/inspect": 0.7.3
   "@nats-io/jetstream": ^3.5.0
@@ -86,7 +86,7 @@ catalog:
   get-port: ^7.1.0
   github-slugger: ^2.0.0
   hashring: ^3.2.0
-  hono: ^5.0.9
+  hono: ^5.0.10
   immutable: ^5.2.1
   jiti: ^2.7.0
   jsonc-parser: ^3.3.1
@@ -101,7 +101,7 @@ catalog:
   pg: ^8.16.0
   playwright-core: ^1.66.1
   postgres: ^4.4.0
-  preact: ^11.3.0
+  preact: ^11.3.1
   prom-client: ^15.1.3
   react: ^19.3.1
   react-dom: ^19.3.1
@@ -129,4 +129,4 @@ catalog:
   xstate: 5.33.5
   xstate4: npm:xstate@^4.38.3
   xstate6: npm:xstate@6.0.0-alpha.52
-  zod: ^4.7.3
+  zod: ^4.7.4
