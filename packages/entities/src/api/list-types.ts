@@ -50,6 +50,7 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
  */
 export interface ListedEntity<TFields = EntityFields> {
   readonly id: string;
+  /** A list with the trouble `retrying` may have an id without an entity. That is `done`, and has no `states`. */
   readonly status: EntityStatus;
   /** The paths of its active states and their ancestors, with the names that its migrations give them. */
   readonly states: readonly string[];

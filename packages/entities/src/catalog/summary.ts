@@ -5,6 +5,7 @@ import { KEPT_FROM } from '../row/state.ts';
 import { groupPages, groupRows, totalOf } from './rows.ts';
 import { loadStranding, type Stranding, type TroubleSource } from './trouble-source.ts';
 import { failurePages, overdueBefore, overduePages, stoppedPages } from './troubled-rows.ts';
+import { rowsWithWaitingMessages } from './waiting-messages.ts';
 
 /** A store that gives no signs is searched for every trouble. */
 const ALL_SIGNS: TroubleSigns = { parked: true, failed: true, overdue: true, deadLetters: true };
@@ -51,9 +52,12 @@ export async function summarize(source: TroubleSource): Promise<TroubleSummary> 
   const retrying = new Tally();
   const overdue = new Tally();
   const deadLetters = new Tally();
+  const waiting = await rowsWithWaitingMessages(source, stranding, overdueBefore(source), signs);
+  for (const row of waiting.values()) retrying.add(Math.min(...row.retrying.map(({ since = Infinity }) => since)));
   if (signs.failed)
     for await (const page of failurePages(source, stranding))
-      for (const { failure } of page) (failure.isRetrying ? retrying : failed).add(failure.since);
+      for (const { id, failure } of page)
+        if (!waiting.has(id)) (failure.isRetrying ? retrying : failed).add(failure.since);
   if (signs.overdue)
     for await (const page of overduePages(source, stranding)) for (const { dueAt } of page) overdue.add(dueAt);
   if (signs.deadLetters)

@@ -7,15 +7,17 @@ import { entityStatusOf, stateIfReadable } from '../row/state.ts';
 import { firstTimerOf } from '../row/unfinished.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { isSideRowId } from '../values/ids.ts';
+import { mergedPages } from './any-of.ts';
 import { correctedRow } from './rollback.ts';
 import { LOAD_PAGE, PAGE, pagesOfRows } from './rows.ts';
 import { loadStranding, type Stranding, type TroubleSource } from './trouble-source.ts';
+import { rowsWithWaitingMessages } from './waiting-messages.ts';
 
 // Finds the rows of the entities that are in trouble. It wakes none of them.
 
 export const TROUBLES: readonly EntityTrouble[] = ['parked', 'stranded', 'failed', 'retrying', 'overdue'];
 
-/** A timer is overdue once it is this many milliseconds late. */
+/** A timer is overdue, and a message from SQL is a trouble, once it is this many milliseconds late. */
 const OVERDUE_MS = 60_000;
 
 export const overdueBefore = ({ now }: TroubleSource): number => now - OVERDUE_MS;
@@ -128,13 +130,33 @@ export async function* troubledPages(
   }
   if (trouble === 'overdue') {
     const rows: TroubledRow[] = [];
-    for await (const page of overduePages(source, stranding))
-      rows.push(...page.filter(({ id }) => after === undefined || compareIds(id, after) > 0));
-    rows.sort((a, b) => compareIds(a.id, b.id));
-    for (let start = 0; start < rows.length; start += LOAD_PAGE) yield rows.slice(start, start + LOAD_PAGE);
-    return;
+    for await (const page of overduePages(source, stranding)) rows.push(...page);
+    return yield* sortedPages(rows, after);
   }
-  for await (const page of failurePages(source, stranding, after)) {
+  const before = overdueBefore(source);
+  const waiting = await rowsWithWaitingMessages(source, stranding, before, await source.stored.troubleSigns?.(before));
+  const marked = failingPages(source, stranding, trouble, waiting, after);
+  if (trouble === 'failed' || waiting.size === 0) yield* marked;
+  else yield* mergedPages([marked, sortedPages([...waiting.values()], after)], byId);
+}
+
+const byId = (a: EntitySummary, b: EntitySummary): number => compareIds(a.id, b.id);
+
+async function* sortedPages(all: readonly TroubledRow[], after?: string): AsyncGenerator<TroubledRow[], void> {
+  const rows = all.filter(({ id }) => after === undefined || compareIds(id, after) > 0).sort(byId);
+  for (let start = 0; start < rows.length; start += LOAD_PAGE) yield rows.slice(start, start + LOAD_PAGE);
+}
+
+/** The rows that have a trouble by their marks, without those in `except`. */
+async function* failingPages(
+  source: TroubleSource,
+  stranding: Stranding,
+  trouble: 'failed' | 'retrying',
+  except: ReadonlyMap<string, unknown>,
+  after?: string,
+): AsyncGenerator<TroubledRow[], void> {
+  for await (const all of failurePages(source, stranding, after)) {
+    const page = all.filter(({ id }) => !except.has(id));
     if (trouble === 'failed') {
       yield page.flatMap(({ failure: { isRetrying, ...failed }, ...row }) => (isRetrying ? [] : { ...row, failed }));
       continue;

@@ -34,6 +34,8 @@ export interface EntityInbox {
   watch(onSent: (ids?: readonly string[]) => void): () => void;
   /** Returns the receivers after an id, in a fixed order. Only the last page has fewer ids than `limit`. */
   receivers(after: string, limit: number): Promise<readonly string[]>;
+  /** Like `receivers`, for the messages that were sent `before` a time. Each id comes with its earliest time. */
+  lateReceivers(query: { before: number; after: string; limit: number }): Promise<readonly [string, number][]>;
   /** Returns one page for each id, in the order of `ids`. */
   load(ids: readonly string[]): Promise<readonly InboxPage[]>;
   /** Deletes the rows of pages. It rejects for a page of another epoch, whose steps may be lost. */

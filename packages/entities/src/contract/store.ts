@@ -216,6 +216,8 @@ export interface TroubleSigns {
   readonly overdue: boolean;
   /** A row has a `wakeAt` of at least 2^52, as dead letters do. */
   readonly deadLetters: boolean;
+  /** A deleted entity has left unsent messages, or a message from SQL is older than the given time. Default: true. */
+  readonly messages?: boolean;
 }
 
 /** A message that an app has committed in PostgreSQL, and that waits for the entity `id`. */

@@ -3,6 +3,8 @@ import type { HistoryRecord } from '../api/history-types.ts';
 import type { EntityTrouble } from '../api/trouble-types.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, LOAD_PAGE, pagesOfRows, searchRows } from '../catalog/rows.ts';
+import type { TroubledRow } from '../catalog/troubled-rows.ts';
+import { INBOX_ACTOR } from '../catalog/waiting-messages.ts';
 import { entryTimeOf, longestStays } from '../contract/filter.ts';
 import type { EntityFields, EntityRow, EntitySummary, RowFilter, SearchQuery } from '../contract/store.ts';
 import { decodeRecord } from '../history/format.ts';
@@ -124,10 +126,18 @@ export async function searchEntities(
       states: summary.states,
       enteredAt: summary.details?.enteredAt.length ? entryTimeOf(summary, filter.state) : undefined,
       fields,
-      ...(row && (await waitsOf(entities, row, permitsHistory))),
+      ...withInbox(summary, row && (await waitsOf(entities, row, permitsHistory))),
     });
   }
   return shown;
+}
+
+/** Only a list with the trouble `retrying` tells that a message from SQL waits. Its receiver may have no row. */
+function withInbox({ retrying }: TroubledRow, waits: Awaited<ReturnType<typeof waitsOf>> | undefined) {
+  const late = retrying?.find(({ actor }) => actor === INBOX_ACTOR);
+  if (!late) return waits;
+  const failed = [...(waits?.failed ?? []), { actor: late.actor, error: late.error }];
+  return { waiting: { promises: [], messages: [], unsent: 0 }, ...waits, failed };
 }
 
 /** A field may copy a secret under another name. Only the entity's state tells. */

@@ -10,6 +10,7 @@ export type Marks = Pick<EntityDetails, 'failure' | 'timerAt'>;
 
 /** Only a row whose data has this text can have a failure. The name of `failuresToSend` has it too. */
 export const FAILURES_FIELD = 'failures' satisfies keyof EntityState;
+export const UNSENT_FIELD = 'failuresToSend' satisfies keyof EntityState;
 
 export const describeUnopened = (name: string): string =>
   `this instance has no entities "${name}"; correct the name, or call entities() for them on every instance.`;

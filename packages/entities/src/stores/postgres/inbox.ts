@@ -21,6 +21,9 @@ const pageSql = (schema: string, condition: string) =>
       WHERE ${condition} ORDER BY id, sequence LIMIT ${PAGE}) page) r
   WHERE start < ${MAX_ROW_BYTES} ORDER BY id, sequence`;
 
+export const lateMessagesSql = ({ database, options }: PostgresSet, before: number): string =>
+  `FROM ${database.schema}.entity_inbox WHERE name = ${sqlText(options.name)} AND sent_at < to_timestamp(${before / 1e3})`;
+
 const jsonOfRows = (rows: readonly InboxRow[]): string =>
   JSON.stringify(rows.map((row) => ({ ...row, data: Buffer.from(row.data).toString('base64') })));
 
@@ -67,6 +70,9 @@ export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
     watch: (onSent) => feed.watch({ name: set.options.name, onSent, warn: set.options.warn }),
     receivers: async (after, limit) =>
       (await call<string>(`entity_receivers(${name}, ${sqlText(after)}, ${limit})`)).rows,
+    lateReceivers: ({ before, after, limit }) =>
+      set.read(`SELECT json_build_array(id, round(1000 * date_part('epoch', min(sent_at))))::text
+        ${lateMessagesSql(set, before)} AND id > ${sqlText(after)} GROUP BY id ORDER BY id LIMIT ${limit}`),
     async load(ids) {
       // PostgreSQL refuses a text with NUL, so no message can name such an entity.
       const wanted = sqlText(JSON.stringify([...new Set(ids)].filter((id) => !id.includes('\0'))));

@@ -2,7 +2,7 @@
 
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
-import type { EntityTable, FailedRow } from '../../contract/store.ts';
+import type { EntityRow, EntityTable, FailedRow } from '../../contract/store.ts';
 import { marksOfRow } from '../../row/marks.ts';
 import { KEPT_FROM } from '../../row/state.ts';
 import type { FieldIndexes } from './field-indexes.ts';
@@ -15,18 +15,23 @@ const TAG = 'f:';
 
 const hasKey = (reader: TableReader, prefix: string, from = prefix): boolean => reader.keys(prefix, from, 1).length > 0;
 
-/** Rows with work in progress come first in the index of times. Their `wakeAt` hides their timers. */
-function mayBeOverdue(reader: TableReader, before: number): boolean {
+/** Whether a row with work in progress may pass a test. Such rows come first in the index of times. */
+function mayHaveBusy(reader: TableReader, passes: (row: EntityRow) => boolean): boolean {
   const busy = timePrefix(0);
-  const [next] = reader.keys('w', timePrefix(1), 1);
-  if (next !== undefined && next < timePrefix(Math.floor(before) + 1)) return true;
   const keys = reader.keys(busy, busy, SCAN_KEYS);
   // More rows would hold up the event loop. The caller reads them in pages.
   if (keys.length === SCAN_KEYS) return true;
   return keys.some((key) => {
     const row = readRow(reader, key.slice(key.indexOf(':') + 1));
-    return !!row && (marksOfRow(row).timerAt ?? Infinity) < before;
+    return !!row && passes(row);
   });
+}
+
+/** The `wakeAt` of a row with work in progress hides its timers. */
+function mayBeOverdue(reader: TableReader, before: number): boolean {
+  const [next] = reader.keys('w', timePrefix(1), 1);
+  if (next !== undefined && next < timePrefix(Math.floor(before) + 1)) return true;
+  return mayHaveBusy(reader, (row) => (marksOfRow(row).timerAt ?? Infinity) < before);
 }
 
 export function troubleQueries(
@@ -66,6 +71,7 @@ export function troubleQueries(
         parked: hasKey(reader, statusPrefix('parked')),
         failed: !index.isComplete || index.keysFrom(TAG, '', 1).length > 0,
         overdue: mayBeOverdue(tolerantReader(reader), overdueBefore),
+        messages: mayHaveBusy(tolerantReader(reader), ({ status }) => status === null),
         deadLetters: hasKey(reader, 'w', timePrefix(KEPT_FROM)),
       }));
     },

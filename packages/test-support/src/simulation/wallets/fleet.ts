@@ -39,7 +39,7 @@ export class WalletFleet extends Fleet {
       .catch(({ message }: Error) => Promise.reject(new TransientError(message)));
   }
 
-  #inboxFor(instance: Instance): Omit<EntityInbox, 'all' | 'backlog' | 'members' | 'waitingFor' | 'replace'> {
+  #inboxFor(instance: Instance): Pick<EntityInbox, 'schema' | 'watch' | 'receivers' | 'load' | 'remove'> {
     const { tables, database } = this;
     const random = this.#random;
     const pageOf = (id: string) => {
