@@ -15,7 +15,8 @@ const NONE = { count: 0 };
 const HEALTHY = { parked: NONE, stranded: NONE, failed: NONE, retrying: NONE, overdue: NONE, deadLetters: NONE };
 const some = (count: number) => ({ count, since: expect.any(Number) });
 
-const account = createMachine({ id: 'acount', on: { CREDIT: {} } });
+const credited = { id: 'acount', on: { CREDIT: { actions: () => {} } } };
+const account = createMachine(credited);
 const order = createMachine({
   id: 'order',
   initial: 'cart',
@@ -82,6 +83,41 @@ describe('a message to a kind that is not open stays a trouble', () => {
     expect(await t.settle(orders.get('1').getSnapshot())).toBeUndefined();
     expect(await t.settle(orders.summary())).toEqual({ ...HEALTHY, retrying: some(1) });
     expect(await t.settle(retrying(orders as never))).toMatchObject([{ id: '1', retrying: unopened }]);
+  });
+});
+
+describe('a message that needs another release of its receiver is a trouble until that runs', () => {
+  const accountIn = (state: string) => createMachine({ ...credited, initial: state, states: { [state]: {} } });
+  const to2 = (migration: object) => ({ version: 2, migrate: { 1: migration } });
+  const waits = { ...HEALTHY, retrying: some(1) };
+
+  /** Stores a message for the version `first` of its receiver, and deploys each of the `later` releases. */
+  async function summariesAfter(first: object, ...later: object[]) {
+    const t = new TestInstances();
+    await t.settle((await t.open('a', accountIn('open'))).get('1').create());
+    await t.shutdown('a');
+    // The receiver does not fit this machine, so the message stays in its sender's row.
+    await t.open('a', accountIn('other'), first);
+    await t.settle(start((await t.open('a', order)) as never, '1', 'PAY'));
+    await t.clock.advance(1_000);
+    const summaries = [];
+    for (const options of later) {
+      await t.shutdown('a');
+      await t.open('a', accountIn('open'), options);
+      const orders = await t.open('a', order);
+      await t.clock.advance(300_000);
+      summaries.push(await t.settle(orders.summary()));
+    }
+    return summaries;
+  }
+
+  test('if its migration throws', async () => {
+    const broken = to2({ events: { CREDIT: () => JSON.parse('{') } });
+    expect(await summariesAfter({}, broken, to2({}))).toEqual([waits, HEALTHY]);
+  });
+
+  test('after a rollback', async () => {
+    expect(await summariesAfter(to2({}), {}, to2({}))).toEqual([waits, HEALTHY]);
   });
 });
 

@@ -4,8 +4,8 @@
  * - `failed`: its last call of a promise has failed, and nothing will try again. A promise's success ends that, and so
  *   does an event from outside that it takes.
  * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again. Or its
- *   message waits for a kind that is not open, or a message from SQL has waited for it for over a minute. Both also
- *   count for an id that has no entity.
+ *   message waits for a kind that is not open or needs a new release, or a message from SQL has waited for it for
+ *   over a minute. Both also count for an id that has no entity.
  * - `overdue`: it is active, and its timer is more than a minute late.
  */
 export type EntityTrouble = 'parked' | 'stranded' | 'failed' | 'retrying' | 'overdue';

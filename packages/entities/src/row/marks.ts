@@ -12,16 +12,14 @@ export type Marks = Pick<EntityDetails, 'failure' | 'timerAt'>;
 export const FAILURES_FIELD = 'failures' satisfies keyof EntityState;
 export const UNSENT_FIELD = 'failuresToSend' satisfies keyof EntityState;
 
-export const describeUnopened = (name: string): string =>
-  `this instance has no entities "${name}"; correct the name, or call entities() for them on every instance.`;
-
 /** The promises that an active entity tries again, and the sending of a message, which a finished one does too. */
 export function retriesOf(state: EntityState): RetryingPromise[] {
   const status = entityStatusOf(state);
   const promises = state.actor && status === 'active' ? retryingOf(state.actor, state) : [];
   if (!state.failuresToSend || status === 'parked') return promises;
   const { name, since } = state.failuresToSend;
-  return [...promises, { id: name, actor: 'sendToEntity', failures: 1, error: describeUnopened(name), since }];
+  const error = `the entities "${name}" are not open, or lack a version or migration; the log has ENTITY_UNDELIVERED.`;
+  return [...promises, { id: name, actor: 'sendToEntity', failures: 1, error, since }];
 }
 
 /** The failure that an entity is retrying, or else the one of an active entity that nothing has followed. */

@@ -214,7 +214,7 @@ export interface EntityState {
   readonly runs?: readonly RunRecord[] | undefined;
   /** The messages of the outbox that are about to be kept. Their sender no longer gets a report. */
   readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
-  /** Set while a message waits for the kind `name`, which its owner has not opened, since this time. */
+  /** Set while a message waits for the kind `name`, which is not open or lacks a version or migration. */
   readonly failuresToSend?: { readonly name: string; readonly since: number } | undefined;
   /** The key of the message whose `input` has created the entity, unless that was empty. */
   readonly createdBy?: string | undefined;

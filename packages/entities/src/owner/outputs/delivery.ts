@@ -6,14 +6,13 @@ import type { EntityMessage } from '../../api/send-to-entity.ts';
 import { requestFingerprintOf } from '../../requests/fingerprints.ts';
 import type { EntityOperation, OperationOf } from '../../requests/requests.ts';
 import { APP } from '../../row/app-messages.ts';
-import { describeUnopened } from '../../row/marks.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import { entityLabel, entityTooLargeError } from '../../shared/errors.ts';
 import { Slots } from '../../shared/slots.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../values/ids.ts';
 import { MAX_VALUE_BYTES, packArgument, unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
-import type { EntityHost } from '../context.ts';
+import type { EntityHost, EntityPeer } from '../context.ts';
 import { UNKNOWN_VERSION } from '../receiver-versions.ts';
 import { knownEpochsOf, receivingEpochOf } from './epochs.ts';
 import { keepMessage, markedCodeOf } from './keep.ts';
@@ -74,6 +73,16 @@ export function operationOfMessage(message: OutboxMessage, epoch: string | undef
   const argument = type === 'create' ? input : event;
   const fingerprint = alias !== undefined && requestFingerprintOf(type, argument && unpackArgument(argument), version);
   return { type, ...content, mustBeTaken: !isOptional, ...(epoch && { epoch }), ...(fingerprint && { fingerprint }) };
+}
+
+const describeUnopened = (name: string): string =>
+  `this instance has no entities "${name}"; correct the name, or call entities() for them on every instance.`;
+
+/** Whether a try has failed because the receiver lacks the message's version, or a migration for it. */
+async function needsRelease({ version = 0 }: OutboxMessage, peer: EntityPeer, error: unknown): Promise<boolean> {
+  if (isSynodError(error, 'MIGRATION_INVALID')) return true;
+  const mayBeAhead = version > 1 && isSynodError(error, 'ENTITY_TIMEOUT');
+  return mayBeAhead && version > (await peer.runningVersion().catch(() => version));
 }
 
 /** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
@@ -161,7 +170,8 @@ export class OutboxDelivery {
     try {
       if (this.#sender.isClosed) return false;
       if (code) return await keepMessage(this.#sender, { from, message, code, at: this.#nextKeptAt() });
-      this.#markUnopened(message, !peer);
+      // A kind that was open at the step is only restarting.
+      if (!peer && message.version === UNKNOWN_VERSION) this.#markWaiting(name, true);
       if (!peer) throw new Error(describeUnopened(name));
       if (message.version === UNKNOWN_VERSION) this.#findVersion(message);
       const backlog = row.outbox?.weight ?? 0;
@@ -171,6 +181,7 @@ export class OutboxDelivery {
       // refuses a message from another epoch, so it never takes one whose step the store has lost.
       const epoch = row.epoch && (await receivingEpochOf(row, peer));
       await peer.request(id, { ...operationOfMessage(message, epoch), sender, backlog, isRepeat });
+      this.#markWaiting(name, false);
       return true;
     } catch (error) {
       if (peer && isSynodError(error, 'ENTITY_STORE_REWOUND')) knownEpochsOf(peer).clear();
@@ -178,18 +189,19 @@ export class OutboxDelivery {
       const text = `A message from ${from === APP ? 'SQL' : entityLabel(own, from)} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
       if (isFinal ? !NOT_TAKEN.includes(error.code) : pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
         warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
+      if (peer && !code) this.#markWaiting(name, await needsRelease(message, peer, error));
       return isFinal && this.#report(message, error.code, isLoaded);
     } finally {
       this.#slots.release();
     }
   }
 
-  /** Makes the sender count as retrying while it waits for a kind that was not open at its step either. */
-  #markUnopened({ name, version }: OutboxMessage, isUnopened: boolean): void {
-    const { row } = this.#sender;
+  /** Makes the sender count as retrying while only a change of the app lets its message reach the kind `name`. */
+  #markWaiting(name: string, isWaiting: boolean): void {
+    const { row, isClosed } = this.#sender;
     const marked = row.state.failuresToSend;
-    if (isUnopened ? marked || version !== UNKNOWN_VERSION : marked?.name !== name) return;
-    row.note({ failuresToSend: isUnopened ? { name, since: Math.floor(row.now) } : undefined });
+    if (isClosed || (isWaiting ? marked : marked?.name !== name)) return;
+    row.note({ failuresToSend: isWaiting ? { name, since: Math.floor(row.now) } : undefined });
     this.#sender.flush();
   }
 
