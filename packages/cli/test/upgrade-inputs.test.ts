@@ -207,13 +207,22 @@ describe('a spread of the input', () => {
     expect(await verdicts(before, after, {}, { inputs: [{ owner: 'a' }] })).toEqual(PASSING);
   });
 
-  it('without a schema needs stored data beside its inputs', async () => {
+  it.each<[string, (fields: object) => object]>([
+    ['', (fields) => ({ ...fields })],
+    ['note.', (fields) => ({ note: fields })],
+  ])('at "%s" without a schema needs stored data beside its inputs', async (owner, contextOf) => {
     const unchecked = expect.stringContaining('declare schemas.input, or check the stored entities or rows');
     const check = (input: object, options = {}) =>
-      verdicts(spread({}), spread({}), { hidden: true }, { inputs: [{ owner: 'a', ...input }], ...options });
-    expect(await check({ isPrivate: true })).toEqual([unchecked, expect.stringContaining('lacks isPrivate')]);
-    const migration = by({ context: ({ hidden, ...rest }) => ({ ...rest, isPrivate: hidden }), drops: ['hidden'] });
-    expect(await check({ hidden: true }, migration)).toEqual([unchecked, []]);
+      verdicts(
+        chart(contextOf),
+        chart(contextOf),
+        { hidden: true },
+        { inputs: [{ owner: 'a', ...input }], ...options },
+      );
+    expect(await check({ isPrivate: true })).toEqual([unchecked, expect.stringContaining(`lacks ${owner}isPrivate`)]);
+    expect(await check({ hidden: false })).toEqual([unchecked, []]);
+    const migration = by({ context: () => contextOf({ owner: 'ann', isPrivate: true }), drops: [`${owner}hidden`] });
+    for (const input of [{ hidden: true }, { isPrivate: true }]) expect((await check(input, migration))[1]).toEqual([]);
   });
 
   it('that loses its schema fails for a renamed field', async () => {

@@ -12,6 +12,7 @@ import {
   withoutPaths,
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyStateMachine } from 'xstate';
+import { FieldIndex } from './field-paths.ts';
 import { readOnlyBy } from './input-reads.ts';
 import { LackingFieldError } from './lacking-fields.ts';
 import { describeMisread } from './misread-fields.ts';
@@ -19,20 +20,24 @@ import type { NewContexts } from './new-contexts.ts';
 import { describeReachedRenaming, type ReachedChanges } from './reached-fields.ts';
 
 /**
- * Throws if a context lacks a field that each given input sets, and has one that none sets.
- * The inputs may have the old form, so a field that a migration has `removed` does not count.
+ * Throws if the object at `owner` lacks a field that each given input sets, and has one that none sets.
+ * The inputs may have the old form, so a path that a migration has `removed` does not count.
  */
-function checkSpread(context: object, real: NewContexts['real'], removed: readonly string[]): void {
-  const isAlwaysSet = (field: string) => !removed.includes(field) && real.every((each) => each[field] !== undefined);
-  const lacking = Object.keys(real[0] ?? {}).filter((field) => !(field in context) && isAlwaysSet(field));
-  const other = Object.keys(context).filter((field) => !real.some((each) => field in each));
-  if (lacking.length > 0 && other.length > 0)
-    throw new LackingFieldError(
-      'its context',
-      lacking,
-      `, which each of the inputs has, and has ${other.join(', ')}, which none has`,
-      ' if it is the new name, or else give an input without it',
-    );
+function checkSpread(context: object, owner: string, contexts: NewContexts['real'], removed: readonly string[]): void {
+  const real = new FieldIndex(contexts).objects.get(owner) ?? [];
+  const isAlwaysSet = (field: string) =>
+    !removed.includes(owner + field) && real.every((each) => each[field] !== undefined);
+  for (const own of new FieldIndex([context]).objects.get(owner) ?? []) {
+    const lacking = Object.keys(real[0] ?? {}).filter((field) => !(field in own) && isAlwaysSet(field));
+    const other = Object.keys(own).filter((field) => !real.some((each) => field in each));
+    if (lacking.length > 0 && other.length > 0)
+      throw new LackingFieldError(
+        'its context',
+        lacking.map((field) => owner + field),
+        `, which each of the inputs has, and has ${other.map((field) => owner + field).join(', ')}, which none has`,
+        ' if it is the new name, or else give an input without it',
+      );
+  }
 }
 
 /**
@@ -63,8 +68,8 @@ export function leftFieldsOf(
     const added = restored.addedFieldsAt(path);
     const unfilled = withoutPaths(context, [...added, ...restored.defaultsAt(path)]);
     const original = new StorageDecoder(true).value(stored.context, path);
-    const removed = [...Object.keys(Object(original)), ...migrations.flatMap(({ drops = [] }) => drops)];
-    if (isOpen && path.length === 0) checkSpread(context, own.real, removed);
+    const removed = [...new FieldIndex([original]).paths, ...migrations.flatMap(({ drops = [] }) => drops)];
+    for (const owner of path.length === 0 ? own.spreads : []) checkSpread(context, owner, own.real, removed);
     // A generated input may leave a field undefined. Only a conversion needs its value.
     const filled = migrations.some(convertsContext)
       ? original

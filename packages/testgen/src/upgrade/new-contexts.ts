@@ -51,6 +51,8 @@ export class NewContexts {
   readonly all: FieldIndex;
   /** The inputs of the options, or some that are drawn from them. */
   readonly given: readonly unknown[];
+  /** The owners that take over any top-level field of the input, as `note.` does in `{ note: input }`. */
+  readonly spreads: readonly string[];
   /** The contexts for the given inputs. */
   readonly real: readonly Fields[];
   /** A context with the fields that it has for any input. Undefined if no input starts the machine. */
@@ -101,6 +103,8 @@ export class NewContexts {
       some.map((input) => input ?? {}),
       (fields) => ({ ...fields, [UNKNOWN]: 1 }),
     );
+    const { paths } = new FieldIndex(this.#contextsFor(some.map((input) => ({ ...Object(input), [UNKNOWN]: 1 }))));
+    this.spreads = [...paths].filter((path) => nameOf(path) === UNKNOWN).map(ownerOf);
     // A spread would give the old and the new machine the same fields for a given input.
     const samples: object[] = [
       ...(this.isOpenAt('') ? [] : this.real),

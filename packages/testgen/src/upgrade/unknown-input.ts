@@ -10,7 +10,7 @@ import { NewContexts } from './new-contexts.ts';
 const unknownInputError = ({ id }: AnyStateMachine, why: string): SynodError =>
   new SynodError('UPGRADE_UNCHECKED', `The check cannot see a renamed field, because the context of "${id}" ${why}.`);
 
-const isBareSpread = (contexts: NewContexts): boolean => contexts.isOpenAt('') && !contexts.hasSchema;
+const isBareSpread = (contexts: NewContexts): boolean => contexts.spreads.length > 0 && !contexts.hasSchema;
 
 /** Whether the given and the generated inputs all give one context, as when a function returns an error for each. */
 function isAlike({ all, real }: NewContexts): boolean {
