@@ -357,6 +357,12 @@ describe.each([
     expect(await upgrade(before, after)).toHaveProperty('spent');
   });
 
+  test('takes no time of Temporal for a constant', async () => {
+    const before = note(() => ({ owner: 'ann' }));
+    const after = note(() => ({ owner: 'ann', year: Temporal.Now.plainDateISO().year, tip: 0 }));
+    expect(await upgrade(before, after)).toEqual({ owner: 'ann', tip: 0 });
+  });
+
   describe('whose migration loses a field that the machine still has', () => {
     const machine = note(({ input }: Given) => ({ owner: input.owner, hidden: input.hidden, look: { dark: true } }));
     type Note = { owner: string; hidden: boolean; look: object };

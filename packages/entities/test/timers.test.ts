@@ -496,7 +496,7 @@ it('Date follows the clock in steps and migrations, but not in promises and call
   };
   const machine = chart(
     {
-      context: () => ({ times: [Date.now(), new Date()] }),
+      context: () => ({ times: [Date.now(), new Date(), `${Temporal.Now.plainDateISO('UTC')}`] }),
       entry: [assign(() => note('assign')), () => note('action')],
       invoke: ['promise', 'callback'].map((src) => ({ src, input: () => note('input') })),
       on: { PING: { guard: () => !note('guard') } },
@@ -510,7 +510,7 @@ it('Date follows the clock in steps and migrations, but not in promises and call
   );
   await host.advance(DAY);
   const created = await (await host.deploy(machine)).create();
-  expect(created.context).toEqual({ times: [START + DAY, new Date(START + DAY)] });
+  expect(created.context).toEqual({ times: [START + DAY, new Date(START + DAY), '2027-03-02'] });
   const migrate = { 1: { context: (old: object) => ({ ...old, ...note('migration') }) } };
   await (await host.deploy(machine, { version: 2, migrate })).send({ type: 'PING' });
   const inStep = { assign: true, action: true, input: true, guard: true, migration: true };

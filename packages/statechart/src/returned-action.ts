@@ -29,4 +29,4 @@ export function watchMadeActions<T>(action: () => T, onIdle: (name: string) => v
 }
 
 export const describeIdleCall = (action: string, machine: string, name: string): string =>
-  `The action "${action}" of the machine "${machine}" calls ${name}(), whose result never runs; use that result as the action, or pass it to enqueue() in enqueueActions.`;
+  `The action "${action}" of the machine "${machine}" calls ${name}(), whose result never runs; use that result as the action, or pass it to enqueue() in enqueueActions. Build other machines outside of actions.`;

@@ -1,4 +1,6 @@
-// Lets `Date` show the time of a host's clock while a machine's own functions run.
+/// <reference lib="esnext.temporal" />
+
+// Lets `Date` and `Temporal.Now` show the time of a host's clock while a machine's own functions run.
 
 import { replaceProperty } from '../replace-property.ts';
 
@@ -7,7 +9,7 @@ type WallClock = () => number;
 let current: WallClock | undefined;
 let isPatched = false;
 
-/** Runs synchronous `work` while `Date.now()` and `new Date()` follow `wall`, or else the real time. */
+/** Runs synchronous `work` while `Date.now()`, `new Date()` and `Temporal.Now` follow `wall`, or else the real time. */
 export function withWallClock<T>(wall: WallClock | undefined, work: () => T): T {
   const outer = current;
   if (wall === outer) return work();
@@ -38,9 +40,25 @@ function patchDate(): () => void {
     replaceProperty(own.prototype, 'constructor', patched),
     replaceProperty(globalThis, 'Date', patched),
   ];
+  // Some browsers lack it.
+  if (globalThis.Temporal) undoes.push(replaceProperty(Temporal, 'Now', temporalNowAt(now)));
   isPatched = true;
   return () => {
     isPatched = false;
     for (const undo of undoes) undo();
+  };
+}
+
+function temporalNowAt(now: WallClock): typeof Temporal.Now {
+  const { timeZoneId } = Temporal.Now;
+  const instant = () => Temporal.Instant.fromEpochMilliseconds(now());
+  const zoned = (zone: Temporal.TimeZoneLike = timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  return {
+    timeZoneId,
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone) => zoned(zone).toPlainTime(),
   };
 }
