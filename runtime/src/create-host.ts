@@ -15,6 +15,8 @@ import { TurnScheduler } from './turns.ts';
 export interface SystemInternals {
   /** Whether the storage is in memory without the app's choice, and the clock is real. */
   readonly lacksStorage: boolean;
+  /** Whether the storage is one of `createMemoryStorage`, whose data no other code of the app will ever open. */
+  readonly isInMemory: boolean;
   /** How often the node has started with its storage, including this time. */
   readonly incarnation: number;
   readonly host: CellHost;

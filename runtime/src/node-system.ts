@@ -34,6 +34,7 @@ import type { ResumedSnapshot } from './snapshot/resumed.ts';
 import type { SnapshotOptions, SnapshotService } from './snapshot/service.ts';
 import { startSnapshots } from './snapshot/start.ts';
 import type { SystemSnapshot } from './snapshot/system-snapshot.ts';
+import { isMemoryStorage } from './storage/memory.ts';
 import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { AskOptions, SpawnOptions, System, SystemOptions, WatchOptions } from './system.ts';
 import { nameInvalidError, nameTakenError, storageMissingError, systemStoppedError } from './system-errors.ts';
@@ -151,6 +152,7 @@ export class NodeSystem implements System {
       isStopping,
       incarnation,
       lacksStorage,
+      isInMemory: isMemoryStorage(storage),
       sendLossy,
       beforeActors: new Set(),
       afterActors: new Set(),
@@ -346,7 +348,8 @@ export class NodeSystem implements System {
     if (this.#cells.has(name)) throw nameTakenError(name, this.node);
     if (options.persist && this.internals.lacksStorage) throw storageMissingError(`the persisted actor "${name}"`);
     const host = options.persist ? this.#persistHost : this.#host;
-    return this.#cells.start(name, createCell(host, address(name, this.node), logic, options), emitted);
+    const isDurable = options.persist && !this.internals.isInMemory;
+    return this.#cells.start(name, createCell(host, address(name, this.node), logic, options, isDurable), emitted);
   }
 
   #release(): void {

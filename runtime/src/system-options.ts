@@ -5,7 +5,7 @@ import { checkOptions, isPlainObject, misspeltName, SynodError } from '@synod/st
 import type { AskOptions } from './asks.ts';
 import type { CellOptions, LeasedCellOptions } from './cells/types.ts';
 
-const SPAWN_OPTIONS = 'input persist version migrate mailbox supervision';
+const SPAWN_OPTIONS = 'input persist version migrate shapes uncheckedShape mailbox supervision';
 const WITHIN_SPAWN = {
   mailbox: 'capacity overflow',
   supervision: 'onFailure maxRestarts withinMs minDelayMs maxDelayMs',

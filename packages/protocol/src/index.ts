@@ -22,6 +22,7 @@ export {
   senderOf,
   withSender,
 } from '@synod/statechart/internal';
+export type { MatchesShape, Migration } from '@synod/statechart/internal/host';
 export { actorOf, address, nodeOf } from './define/address.ts';
 export type { Envelope, Received } from './define/envelope.ts';
 export { peerAddresses } from './define/peers.ts';

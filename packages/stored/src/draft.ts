@@ -267,7 +267,7 @@ export class Draft implements ActorHost {
 
   #warnOf(restored: RestoreResult): void {
     const { isOutdated } = this;
-    if (!isOutdated) warnOfAdditions(this.#settings.machine.id, restored, this);
+    if (!isOutdated && !this.#settings.shapes) warnOfAdditions(this.#settings.machine.id, restored, this);
     // A row is restored for each step, so a delayed event without a transition is reported only after a change.
     const isKnown = !isOutdated && restored.unhandled.length > 0;
     warnOfRestore(this.name, isKnown ? { ...restored, unhandled: [] } : restored, this, this.#settings);
@@ -322,7 +322,7 @@ export class Draft implements ActorHost {
 
   #toSnapshot(): PersistedSnapshot {
     const { name, live, work } = this;
-    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings.version);
+    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings);
     return toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
   }
 

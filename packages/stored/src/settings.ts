@@ -1,5 +1,6 @@
 import { checkOptions, checkSupported, isMachine, SynodError } from '@synod/statechart/internal';
 import {
+  checkShape,
   checkVersions,
   type InternalActor,
   type InvalidOption,
@@ -20,7 +21,7 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 type AnyOptions = StoredMachineOptions<AnyStateMachine, unknown, unknown>;
 
 /** The checked options of `storedMachine`. */
-export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'plainVersion' | 'onCommit'> {
+export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'shapes' | 'plainVersion' | 'onCommit'> {
   readonly version: number;
   readonly rows: AnyRows;
   /** The option `now`, if it is given. */
@@ -40,18 +41,19 @@ function checkPolicyNames(path: string, policy: StoredPromisePolicy): void {
   });
 }
 
-/** @throws SynodError `STORED_INVALID`, `MIGRATION_INVALID`. */
+/** @throws SynodError `STORED_INVALID`, `MIGRATION_INVALID`, `SHAPE_MISSING`, `SHAPE_OUTDATED`. */
 export function readSettings(options: AnyOptions): Settings {
   checkOptions(
     'storedMachine',
     options,
-    'machine load save version migrate plainVersion actors onCommit onError inspect now',
+    'machine load save version migrate shapes uncheckedShape plainVersion actors onCommit onError inspect now',
   );
   checkRows('options', options);
-  const { machine, version = 1, migrate, plainVersion, onCommit, onError = logError, inspect, now } = options;
+  const { machine, version = 1, migrate, shapes, plainVersion, onCommit, onError = logError, inspect, now } = options;
   checkSupported(machine);
   if (!isMachine(machine)) throw invalidOption('machine', 'use the result of createMachine');
   checkVersions(options);
+  checkShape(machine, options, true);
   if (plainVersion !== undefined && !(Number.isInteger(plainVersion) && plainVersion >= 1 && plainVersion <= version))
     throw invalidOption('plainVersion', `use a whole number from 1 to ${version}`);
   const observe = typeof inspect === 'object' ? inspect?.next?.bind(inspect) : inspect;
@@ -64,6 +66,7 @@ export function readSettings(options: AnyOptions): Settings {
     machine,
     version,
     migrate,
+    shapes,
     plainVersion,
     onCommit,
     rows: options,

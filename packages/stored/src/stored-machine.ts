@@ -18,7 +18,7 @@ const thisProcess = new Process();
 /**
  * Takes the steps of a machine in the app's own rows, through the app's `load` and `save`.
  * It keeps no state between calls, so any number of processes can use the same rows.
- * @throws SynodError `STORED_INVALID`, `MIGRATION_INVALID`.
+ * @throws SynodError `STORED_INVALID`, `MIGRATION_INVALID`, `SHAPE_MISSING`, `SHAPE_OUTDATED`.
  */
 export function storedMachine<TMachine extends AnyStateMachine, TRevision = unknown, TId = string>(
   options: StoredMachineOptions<TMachine, TRevision, TId>,

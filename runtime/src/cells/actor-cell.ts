@@ -180,7 +180,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   /** @throws SynodError `NOT_SERIALISABLE`. */
   protected save(step = this.waiting): ActorRecord {
-    return saveActor(this.name, this.live as HostedActor, this.#options.version, step?.stopped, this.#policy.options);
+    return saveActor(this.name, this.live as HostedActor, this.#options, step?.stopped, this.#policy.options);
   }
 
   /** Saves the actor after a step, in a form that `store` accepts. If there is none, the step fails. */
@@ -283,7 +283,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.live = restored.actor;
     this.restored?.(restored, dropped);
     const isSameVersion = (record.machineVersion ?? 1) === (this.#options.version ?? 1);
-    if (isSameVersion) warnOfAdditions(machine.id, restored, this.host);
+    if (isSameVersion && !this.#options.shapes) warnOfAdditions(machine.id, restored, this.host);
     warnOfRestore(this.name, restored, this.host, this.host.tracer);
     return () => {
       const step = restored.start();

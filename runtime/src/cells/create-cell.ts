@@ -2,7 +2,13 @@ import { type Address, type Protocol, SynodError } from '@synod/protocol';
 import { isProtocol } from '@synod/protocol/internal/define';
 import { impureProtocol } from '@synod/protocol/internal/host';
 import { checkSupported, liveActorReasonOf } from '@synod/statechart/internal';
-import { checkVersions, hasRules, pureEngineFor, warnOfUnknownNames } from '@synod/statechart/internal/host';
+import {
+  checkShape,
+  checkVersions,
+  hasRules,
+  pureEngineFor,
+  warnOfUnknownNames,
+} from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';
@@ -13,19 +19,21 @@ import type { CellOptions } from './types.ts';
 
 /**
  * Creates the cell for `logic`. Protocols run as pure functions, as do machines that only assign, raise, emit and use
- * delays. All other machines run as XState actors.
+ * delays. All other machines run as XState actors. `isDurable`: its snapshots outlive the process.
  * @throws SynodError `PROTOCOL_IMPURE`, `PROTOCOL_REQUIRED`, `PERSIST_REFUSED`, `MIGRATION_INVALID`, and as
- * `checkSupported`.
+ * `checkSupported` and `checkShape`.
  */
 export function createCell(
   host: CellHost,
   address: Address,
   logic: Protocol | AnyStateMachine,
   options: CellOptions,
+  isDurable = false,
 ): Cell {
   checkSupported(isProtocol(logic) ? logic.machine : logic);
   if (!isProtocol(logic)) {
     checkVersions(options);
+    checkShape(logic, options, isDurable);
     if (options.migrate) warnOfUnknownNames(logic, options, host);
     if (!options.persist && hasRules(logic) && !liveActorReasonOf(logic)) throw protocolRequired(logic);
     // A pure engine is preferred, because it is several times faster than XState's actors.

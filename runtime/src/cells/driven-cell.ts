@@ -47,9 +47,9 @@ export class DrivenCell extends ActorCell {
     { host, cells }: Pick<SystemInternals, 'host' | 'cells'>,
     at: Address,
     machine: AnyStateMachine,
-    { driver, input, version, migrate }: Versions & { readonly input: unknown; readonly driver: CellDriver },
+    { driver, ...options }: Versions & { readonly input: unknown; readonly driver: CellDriver },
   ) {
-    super(host, at, machine, { input, version, migrate } as CellOptions);
+    super(host, at, machine, options as CellOptions);
     this.#driver = driver;
     this.#cells = cells;
   }

@@ -41,6 +41,8 @@ export function createMemoryStorage(options: MemoryStorageOptions = {}): MemoryS
   return new InMemory(options.commit ?? ((done) => queueMicrotask(done)));
 }
 
+export const isMemoryStorage = (storage: Storage): boolean => storage instanceof InMemory;
+
 interface Waiting {
   readonly apply: () => void;
   readonly resolve: () => void;

@@ -1,6 +1,6 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
-import type { PersistedSnapshot, RetryPolicy } from '@synod/statechart/internal/host';
+import type { PersistedSnapshot, RetryPolicy, Versions } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
 import type {
   AnyEventObject,
@@ -71,6 +71,10 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
    * The migration is stored with an entity's next step, or by `migrateAll`.
    */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
+  /** The shape of each version, as for `spawn`. Pass `...versions` of the module that `synod shape` writes. */
+  readonly shapes?: Versions['shapes'];
+  /** Runs a machine whose `context` is a function without `shapes`, as for `spawn`. Default false. */
+  readonly uncheckedShape?: boolean | undefined;
   /** The least time for which the record of a step is kept, in milliseconds. Default 0: no steps are recorded. */
   readonly historyMs?: number | undefined;
   /**

@@ -48,7 +48,7 @@ export async function migrateEntities(
   function gainsWork(row: EntityRow, { actor, dropped, isBusy }: EntityState): boolean {
     if (!actor || isBusy || row.status !== 'active') return false;
     // A child machine may have other initial fields.
-    if (!map.mayHaveWork(row) && !Object.keys(actor.initialFields ?? {}).some(Boolean)) return false;
+    if (!map.mayHaveWork(row) && !Object.keys(actor.outlines ?? actor.initialFields ?? {}).some(Boolean)) return false;
     return silentView(settings, idOfRow(row.id), actor, dropped).hasChanged === true;
   }
 
@@ -63,7 +63,7 @@ export async function migrateEntities(
       if (result === 'failed' && state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
       return result;
     }
-    const hasOldFields = !!state.actor && hasFormerFields(settings.machine, state.actor);
+    const hasOldFields = !!state.actor && hasFormerFields(settings, state.actor);
     const isStale =
       hasOldFields || isParkedAsUnfit(state) || gainsWork(row, state) || needsRefresh(settings, table, row);
     const answer = isStale && (await askOwner(id));

@@ -1,6 +1,7 @@
 import { isMachine } from '@synod/statechart/internal';
 import {
   type ActorRecord,
+  finishedStatesOf,
   type Migration,
   migratedStatePath,
   migrateStateValue,
@@ -39,9 +40,20 @@ const hasWork = ({ after, invoke, always = [] }: AnyStateNode): boolean =>
 /** The states that a migration may have turned into `path`, or into one of its substates. */
 const formerPaths = (path: string, { states = {} }: Migration): string[] =>
   Object.entries(states).flatMap(([old, moved]) => {
-    if (isWithin(moved, path)) return old;
+    if (typeof moved === 'function' || isWithin(moved, path)) return old;
     return isWithin(path, moved) ? old + path.slice(moved.length) : [];
   });
+
+/** Whether a function of a migration may choose the new state for one of these stored `leaves`. */
+function isChosen(leaves: readonly string[], [first, ...later]: readonly Migration[]): boolean {
+  if (!first) return false;
+  const choices = Object.entries(first.states ?? {}).filter(([, moved]) => typeof moved === 'function');
+  if (choices.some(([old]) => leaves.some((leaf) => isWithin(leaf, old)))) return true;
+  return isChosen(
+    leaves.map((leaf) => migratedStatePath(leaf, first)),
+    later,
+  );
+}
 
 /** Translates between the stored states of earlier versions and those of this machine. It runs no code of the app. */
 export class StateMap {
@@ -141,12 +153,14 @@ export class StateMap {
       const migrations = migrationsFrom(from, this.#settings);
       const value = Object.fromEntries(leaves.map((leaf) => [leaf, {}]));
       const snapshot = { value, status: isDone ? 'done' : 'active' } as ActorRecord['snapshot'];
-      const active = migrateStateValue({ machine, migrations, snapshot, isOld: false, isMigrated: true });
+      const fitting = { machine, migrations, snapshot, isOld: false, isMigrated: true };
+      if (isChosen(leaves, migrations)) return { states, doubt: 'open' };
+      const active = migrateStateValue(fitting);
       const paths = pathsOfValue(snapshot.value);
       const moved = states.map((path) => migrations.reduce(migratedStatePath, path));
-      const mayLeave = active.some(({ always }) =>
-        always?.some(({ target }) => target?.some((to) => !active.includes(to))),
-      );
+      const mayLeave =
+        finishedStatesOf(fitting, leaves, active).length > 0 ||
+        active.some(({ always }) => always?.some(({ target }) => target?.some((to) => !active.includes(to))));
       return {
         states: paths,
         origins: paths.map((path) => moved.indexOf(path)),

@@ -1,9 +1,12 @@
 import {
+  CONTEXT_MISFIT,
+  currentShapeOf,
+  declarationOf,
   type EventOutcome,
-  hasFieldAt,
-  hasOtherFields,
-  initialFieldNamesFor,
-  pathOfName,
+  entriesOf,
+  formerFieldsOf,
+  isLacking,
+  listsOtherFields,
   StorageDecoder,
   withoutPaths,
 } from '@synod/statechart/internal/host';
@@ -31,18 +34,27 @@ export const isUnmigrated = (snapshot: object): boolean => Reflect.get(snapshot,
 
 const TOO_NEW = Symbol('too new');
 
-/** Whether the machine that has stored a context may have renamed one of this machine's initial fields. */
+/**
+ * Whether the machine that has stored a context may have renamed a field of this machine's object as `context`.
+ * With a shape, a renaming has a migration, which `readable` tells.
+ */
 function isRenamed({ machine, version }: EntitySettings, stored: StoredSnapshot): boolean {
-  const { initialFields, error, readable: [storedBy = version] = [] } = stored;
+  const { outline, initialFields, error, readable: [storedBy = version] = [] } = stored;
+  const record = { outlines: outline && { '': outline }, initialFields: initialFields && { '': initialFields } };
   // An entity that does not fit its owner's machine is unmigrated.
-  if (storedBy < version) return false;
-  const names = initialFieldNamesFor(machine, stored.context, initialFields);
-  if (!hasOtherFields(initialFields, names)) return false;
+  if (storedBy < version || !listsOtherFields(record, '', machine)) return false;
   if (storedBy === version && error !== undefined && isMismatch(error)) return false;
-  const own = names.map(pathOfName);
-  const theirs = initialFields?.map(pathOfName) ?? [];
-  const isGone = (field: string) => !theirs.includes(field) && hasFieldAt(stored.context, field) === false;
-  return own.some(isGone) && theirs.some((field) => !own.includes(field));
+  const fields = declarationOf(machine)?.fields ?? {};
+  const own = entriesOf(fields).map(([path]) => path);
+  const theirs = [...(formerFieldsOf(record, '', fields)?.keys() ?? [])];
+  const isGone = (path: string) => !theirs.includes(path) && isLacking(Object(stored.context), path);
+  return own.some(isGone) && theirs.some((path) => !own.includes(path));
+}
+
+/** Whether a context lacks a top-level field that this machine relies on. */
+function lacksFields(settings: EntitySettings, context: unknown): boolean {
+  const { fields = {} } = currentShapeOf(settings) ?? declarationOf(settings.machine) ?? {};
+  return Object.keys(fields).some((name) => fields[name] !== 'optional' && !(name in Object(context)));
 }
 
 /**
@@ -55,9 +67,7 @@ function readableContext(settings: EntitySettings, { readable }: StoredSnapshot,
   if (!added) return TOO_NEW;
   if (added.length === 0) return context;
   const rest = withoutPaths(context, added) as object;
-  const initial: unknown = settings.machine.config.context;
-  const ownFields = typeof initial === 'object' ? Object.keys(initial ?? {}) : [];
-  return ownFields.every((field) => field in rest) ? rest : TOO_NEW;
+  return lacksFields(settings, rest) ? TOO_NEW : rest;
 }
 
 /** During a deployment, a snapshot may be too new for this instance's machine. It then offers only its data. */
@@ -133,11 +143,8 @@ export class SnapshotCopy {
     if (!this.#resolved()) return true;
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
-    const isForeign = () =>
-      initialFieldNamesFor(this.#settings.machine, this.#stored.context, this.#stored.initialFields).some(
-        (name) => hasFieldAt(this.context, pathOfName(name)) === false,
-      );
-    return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign());
+    const isForeign = this.error.includes(`: ${CONTEXT_MISFIT} `) || lacksFields(this.#settings, this.context);
+    return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign);
   }
 
   get [RUNS](): { readonly id: string; readonly name: string }[] {

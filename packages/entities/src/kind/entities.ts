@@ -56,7 +56,7 @@ const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
  * - The last of overlapping calls wins. If a call fails, the previous code keeps running.
  * - `emitted$` serves only the newest load that has subscribers. Subscribe, and call `observeEntities`, in each load.
  * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`,
- * `ENTITY_UNSUPPORTED`.
+ * `ENTITY_UNSUPPORTED`, `SHAPE_MISSING`, `SHAPE_OUTDATED`.
  */
 export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
   options: EntitiesOptions<TMachine, TFields>,

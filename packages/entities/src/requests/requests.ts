@@ -214,7 +214,8 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly runs?: readonly (readonly [run: string, actor: string])[] | undefined;
   readonly outcome?: StoredOutcome | undefined;
   readonly readable?: ReadableRange;
-  /** The initial fields of the machine that has stored it. */
+  /** The root's entries in the record's `outlines` and `initialFields`. */
+  readonly outline?: readonly string[] | undefined;
   readonly initialFields?: readonly string[] | undefined;
   /** Whether an earlier call has used the request's key. */
   readonly isRepeated?: boolean | undefined;

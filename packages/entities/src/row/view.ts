@@ -2,10 +2,10 @@ import { describeError } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
+  currentShapeOf,
   type DroppedFields,
-  hasOtherFields,
-  initialFieldNamesFor,
   inRealTime,
+  listsOtherFields,
   type RestoreResult,
   restoreActor,
   saveActor,
@@ -42,15 +42,16 @@ const views = new WeakMap<ActorRecord, EntityView>();
 
 const ignore = (): void => {};
 
-/** Whether a machine with other initial fields has stored a record. */
-export const hasFormerFields = (
-  machine: EntitySettings['machine'],
-  { initialFields, snapshot }: ActorRecord,
-): boolean => hasOtherFields(initialFields?.[''], initialFieldNamesFor(machine, snapshot.context, initialFields?.['']));
+/** Whether a machine with another shape, or with other initial fields, has stored a record. */
+export function hasFormerFields(settings: EntitySettings, actor: ActorRecord): boolean {
+  const shape = currentShapeOf(settings);
+  return shape ? actor.shape !== shape.id : listsOtherFields(actor, '', settings.machine);
+}
 
-function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): boolean {
+function isOutdated(settings: EntitySettings, actor: ActorRecord): boolean {
+  const { machine, version } = settings;
   if (versionOf(actor) !== version) return versionOf(actor) < version;
-  if (actor.gained || hasFormerFields(machine, actor)) return true;
+  if (actor.gained || hasFormerFields(settings, actor)) return true;
   const initial: unknown = machine.config.context;
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }
@@ -78,7 +79,7 @@ export function silentView(
     const restored = restoreActor(name, settings.machine, record, settings, host, droppedOf({ dropped }));
     const { failure, effects, emitted, stopped, hasChanged } = restored.start();
     if (failure) throw failure.error;
-    const actor = saveActor(name, restored.actor, settings.version, stopped);
+    const actor = saveActor(name, restored.actor, settings, stopped);
     onRestored?.(name, restored);
     const hasEffects = effects.length + emitted.length > 0;
     const known = new Set<object>(restored.timers);

@@ -1,5 +1,5 @@
 import { isMachine } from '@synod/statechart/internal';
-import { initialContextOf, pathOfName, stateIndexOf, type Versions } from '@synod/statechart/internal/host';
+import { currentShapeOf, declarationOf, stateIndexOf, type Versions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { fingerprint } from '../values/ids.ts';
 
@@ -16,17 +16,18 @@ function outlineOf(machine: AnyStateMachine, ancestors: readonly unknown[]): unk
   ]);
   const children = Object.entries(machine.implementations.actors).filter(([, logic]) => isMachine(logic));
   // A nested key may be data that differs from one process to the next.
-  const fields = initialContextOf(machine)
-    .names.map(pathOfName)
-    .filter((path) => !path.includes('.'));
+  const fields = Object.keys(declarationOf(machine)?.fields ?? {});
   return [states, fields, children.map(([name, logic]) => [name, ofLogic(logic)])];
 }
 
 /**
- * A short text that changes with the version, the migrations, the top-level fields, and the states with their timers,
- * invokes and eventless transitions. It ignores what functions contain, so all builds of an app have the same one.
+ * A short text that changes with the version, the migrations, the shape, the top-level fields, and the states with
+ * their timers, invokes and eventless transitions. It ignores what functions contain, so all builds of an app have the
+ * same one.
  */
-export function chartOf({ machine, version, migrate }: Versions & { readonly machine: AnyStateMachine }): string {
-  const parts = [version, migrate, outlineOf(machine, [machine])];
+export function chartOf(settings: Versions & { readonly machine: AnyStateMachine }): string {
+  const { machine, version, migrate } = settings;
+  const shape = currentShapeOf(settings);
+  const parts = [version, migrate, outlineOf(machine, [machine]), ...(shape ? [shape.id] : [])];
   return fingerprint(JSON.stringify(parts, (_, value) => (typeof value === 'function' ? true : value))).slice(0, 16);
 }

@@ -4,6 +4,7 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import {
   type ArgumentSchemas,
+  checkShape,
   checkVersions,
   compileHostedSteps,
   warnOfUnknownNames,
@@ -40,7 +41,7 @@ type NumericOption = keyof typeof NUMBERS;
 
 /** The options of `entities`, with their defaults. */
 export interface EntitySettings
-  extends Pick<EntitiesOptions, 'system' | 'name' | 'machine' | 'migrate' | 'fields'>,
+  extends Pick<EntitiesOptions, 'system' | 'name' | 'machine' | 'migrate' | 'shapes' | 'fields'>,
     Readonly<Record<NumericOption, number>> {
   readonly version: number;
   /** False for a client without the option `version`, whose machine may well be the latest. */
@@ -76,15 +77,16 @@ export function checkNumericOption(option: NumericOption, value: number): number
   );
 }
 
-/** @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`. */
+/** @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `SHAPE_MISSING`, `SHAPE_OUTDATED`. */
 export function readEntitySettings(options: EntitiesOptions): EntitySettings {
-  const { system, name, machine, version = 1, migrate, peers, store, host: isHost = true } = options;
+  const { system, name, machine, version = 1, migrate, shapes, peers, store, host: isHost = true } = options;
   const { host, transport } = internalsOf(system);
   checkEntitiesName(name);
   checkVersions(options);
   checkSupported(machine);
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
+  checkShape(machine, options, store !== undefined || !internalsOf(system).isInMemory);
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
   const { fields, redact = [] } = options;
   if ((options.inheritAsyncContext ?? false) !== false)
@@ -149,11 +151,11 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     warn,
     wallTime: () => wallTime(clock),
   };
-  const versions = { version, migrate, knowsVersion: isHost || options.version !== undefined };
+  const versions = { version, migrate, shapes, knowsVersion: isHost || options.version !== undefined };
   const columns = { fields, omittedFields: new Set<string>() };
   return { ...numbers, ...services, ...versions, ...columns, name, machine, redact, schemas, isHost, url, instance };
 }
 
-export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate
-  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs timeoutMs
-  finishedChildren inheritAsyncContext`;
+export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate shapes uncheckedShape
+  fields redact validate actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs
+  timeoutMs finishedChildren inheritAsyncContext`;

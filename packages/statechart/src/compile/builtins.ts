@@ -3,7 +3,6 @@ import { assert } from '../assert.ts';
 import { timerEffectOf, toEmitEffect } from '../effects.ts';
 import { unlessPromise } from '../returned-promise.ts';
 import { cancel as xstateCancel, emit as xstateEmit, raise as xstateRaise } from '../xstate.ts';
-import type { AssignSource } from './contexts.ts';
 import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from './frame.ts';
 import type { ChartFunction } from './nodes.ts';
 
@@ -49,12 +48,12 @@ export function runAssign(frame: MacrostepFrame, assignment: unknown, params: un
     typeof assignment === 'function'
       ? assignment({ context, event, spawn, self, system }, params)
       : fieldsOf(assignment as object, () => ({ context, event, spawn, self, system }), params);
-  mergeIntoContext(frame, update, frame.live && { assignment, event, params });
+  mergeIntoContext(frame, update);
 }
 
 /** Merges computed fields into the context. */
-export function mergeIntoContext(frame: MacrostepFrame, fields: object, source?: AssignSource): void {
-  frame.context = frame.contexts.merge(frame.context, fields, frame.live, source);
+export function mergeIntoContext(frame: MacrostepFrame, fields: object): void {
+  frame.context = frame.contexts.merge(frame.context, fields, frame.live);
   frame.changes++;
 }
 

@@ -2,16 +2,9 @@ import type { AnyActorScope } from 'xstate';
 
 type Merge = (context: object, change: object | null | undefined) => object;
 
-/** The assignment, event and parameters of an `assign`, so that a host can repeat it with another context. */
-export interface AssignSource {
-  readonly assignment: unknown;
-  readonly event: unknown;
-  readonly params: unknown;
-}
-
 export interface MergesContexts {
   /** `live` is the scope of the actor, if the step has one. */
-  merge(context: object, change: object | null | undefined, live?: AnyActorScope, source?: AssignSource): object;
+  merge(context: object, change: object | null | undefined, live?: AnyActorScope): object;
 }
 
 /** After this many changes of the context's shape, no further merge functions are generated. */

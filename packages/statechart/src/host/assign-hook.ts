@@ -1,13 +1,10 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import type { AssignSource } from '../compile/contexts.ts';
-import { SynodError, unlessThrown } from '../errors.ts';
+import { SynodError } from '../errors.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
-import { checkComputed, checkPassed, lacksFields } from './missing-fields.ts';
-import { createPlaceholder } from './placeholder.ts';
 import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
 
@@ -19,16 +16,10 @@ const keeperOf = (scope: AnyActorScope | undefined): ContextKeeper | undefined =
 const actorOf = (scope: AnyActorScope | undefined) => scope?.self as unknown as InternalActor;
 
 /** Makes the context of a compiled `assign`. Unlike the faster `ContextMerger`, it keeps fields with symbol keys. */
-export function mergeContext(
-  before: object,
-  change: object | null | undefined,
-  scope?: AnyActorScope,
-  source?: AssignSource,
-): object {
+export function mergeContext(before: object, change: object | null | undefined, scope?: AnyActorScope): object {
   const keeper = keeperOf(scope);
   keeper?.stopTracking(actorOf(scope));
   const context = Object.assign({}, before, unlessPromise(change, scope?.system, 'An assign'));
-  if (keeper && source) checkAssign(scope as AnyActorScope, source, before, change);
   keeper?.assigned(actorOf(scope), before, context, change);
   return context;
 }
@@ -82,10 +73,6 @@ function hookAction(given: unknown): void {
     if (collect) {
       const result = resolveEnqueuing(collect, resolveWith, snapshot.machine, scope.system);
       keeper.noteRead(actor);
-      if (lacksFields(snapshot.machine, snapshot.context))
-        checkComputed(snapshot.machine, snapshot.context, computedBy(result, args), (context) =>
-          computedBy(resolve(scope, snapshot, { ...args, context }, params, options, extra), { ...args, context }),
-        );
       return result;
     }
     let change: object | undefined;
@@ -93,31 +80,12 @@ function hookAction(given: unknown): void {
       change = unlessPromise(changeOf(assignment as AppFunction | Fields, given), scope.system, 'An assign');
       // XState's own copy of the context is no use of its fields.
       keeper.stopTracking(actor);
-      checkAssign(scope, { assignment, event: Object(args).event, params }, snapshot.context, change);
       return change;
     };
     const result = resolveWith({ assignment: compute });
     keeper.assigned(actor, snapshot.context, result[0].context, change);
     return result;
   };
-}
-
-function checkAssign({ self, system }: AnyActorScope, source: AssignSource, before: object, change: unknown): void {
-  const { assignment, event, params } = source;
-  const { logic } = Object(self);
-  const args = { context: before, event, self, system };
-  checkPassed(logic, args, params);
-  checkComputed(logic, before, change, (context) =>
-    changeOf(assignment as AppFunction | Fields, [{ ...args, context, spawn: createPlaceholder() }, params]),
-  );
-}
-
-/** The values that `enqueueActions` has computed: those of its `assign` actions, and those that it passes on. */
-function computedBy([, , enqueued = []]: Resolution, args: object): object {
-  const actions = enqueued.map(Object);
-  const evaluate = (part: unknown) => (typeof part === 'function' ? unlessThrown(() => part(args)) : part);
-  const passed = actions.map(({ params, input, event }) => [params, input, event].map(evaluate));
-  return Object.assign({ ' passed': passed }, ...actions.map(({ assignment }) => assignment));
 }
 
 function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): object | undefined {

@@ -3,6 +3,7 @@ import { isSame, mapLeaves, missingParts, partsNotIn, withDropped, without } fro
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { StorageEncoder } from './encoder.ts';
 import { EndedActor } from './ended-actor.ts';
+import type { Prepare } from './fit-context.ts';
 import { type Migration, migratedValue } from './migration.ts';
 import { OwnObjects } from './own-objects.ts';
 import type { DroppedFields } from './record.ts';
@@ -64,10 +65,14 @@ export class ContextConverter {
     this.#now = now;
   }
 
-  /** Applies migrations to a context, which they may change in place. `actor` names its `owner` for people. */
-  convert(context: unknown, migrations: readonly Migration[], owner: string, actor: string): unknown {
+  /**
+   * Applies migrations to a context, which they may change in place. `actor` names its `owner` for people.
+   * `prepare` gets the context before each migration, with the index of that.
+   */
+  convert(context: unknown, migrations: readonly Migration[], owner: string, actor: string, prepare: Prepare): unknown {
     let kept = this.#stored.filter((each) => each.owner === owner);
-    const converted = migrations.reduce((old, migration, at) => {
+    const converted = migrations.reduce((given, migration, at) => {
+      const old = prepare(at, given);
       const { recover, adds, drops = [] } = migration;
       const version = this.#from + at;
       if (adds) checkFieldsAreNew(old, adds, version);
@@ -100,8 +105,8 @@ export class ContextConverter {
   }
 
   /** As `convert`, but it notes nothing. */
-  preview(context: unknown, migrations: readonly Migration[], owner: string): unknown {
-    return new ContextConverter(this.#stored, this.#from, this.#now).convert(context, migrations, owner, '');
+  preview(context: unknown, migrations: readonly Migration[], owner: string, prepare: Prepare): unknown {
+    return new ContextConverter(this.#stored, this.#from, this.#now).convert(context, migrations, owner, '', prepare);
   }
 
   /** Returns what is lost without a declaration. */

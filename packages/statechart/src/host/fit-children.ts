@@ -1,4 +1,4 @@
-import type { AnyActorLogic } from 'xstate';
+import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import { mayStopChild } from '../live/needs-actor.ts';
 import {
   exitsOnConsumedEvent,
@@ -7,7 +7,7 @@ import {
   stateLabelOf,
   unmigratedMachineHasState,
 } from './fit-states.ts';
-import { type Migration, migrationEntry, UNCHANGED } from './migration.ts';
+import { type Migration, migrationEntry } from './migration.ts';
 import type { ChildRecord, MachineStateNode } from './record.ts';
 
 // Compares the stored children of a machine with the invokes of its active states.
@@ -19,11 +19,14 @@ export interface ActiveInvoke {
 
 export interface MigratedChild {
   readonly storedId: string;
+  readonly storedSrc: string;
   readonly id: string;
   readonly record: ChildRecord;
   readonly logic: AnyActorLogic;
   /** One for each of the parent's migrations. */
   readonly migrations: readonly Migration[];
+  /** The name of its logic before each of those migrations. */
+  readonly sources: readonly string[];
   readonly invoke: ActiveInvoke | undefined;
 }
 
@@ -48,7 +51,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
   const byPosition = new Map<MachineStateNode, string>();
   for (const [storedId, record] of Object.entries(snapshot.children)) {
     const isInvoked = record.invoked ?? (isOld && (isInline(record.src) || hasDefaultId(fitting, storedId)));
-    const { id, src, isNamed, migrations } = moved(fitting, storedId, record.src, isInvoked);
+    const { id, src, isNamed, migrations, sources } = moved(fitting, storedId, record.src, isInvoked);
     if (id === null) continue;
     const invoke = invokes.findLast(({ definition }) => definition.id === id);
     const isSame = invoke && (isNamed || invoke.definition.src === src || [src, invoke.definition.src].every(isInline));
@@ -60,6 +63,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
     // Drop a mismatched child if its parent has ended, because it would never run again.
     if (why && snapshot.status !== 'active') continue;
     if (why) throw new Error(`its actor "${storedId}" (${record.src}) ${why}; give its new id, or null, in "children"`);
+    const storedSrc = record.src;
     record.src = isSame ? (invoke.definition.src as string) : src;
     if (isSame) {
       record.systemId = invoke.definition.systemId;
@@ -76,7 +80,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
       throw new Error(
         `its actor "${storedId}" is done, so its new onDone would never be taken; move the state in "states", or run the actor again with null in "children"`,
       );
-    kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations, invoke });
+    kept.set(id, { storedId, storedSrc, id, record, logic: logic as AnyActorLogic, migrations, sources, invoke });
   }
   const ended = (snapshot.ended ?? []).map((id) => moved(fitting, id, '', true).id);
   const mayHaveEnded = (id: string) => isOld && !fitting.isPlain && !DEFAULT_ID.test(id) && mayStopChild(machine, id);
@@ -87,6 +91,16 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
       `its actor "${byPosition.get(unclear)}" may be any of the invokes of ${stateLabelOf(unclear)}; give its id in "children"`,
     );
   return { kept: kept.values(), missing };
+}
+
+/**
+ * The shape of a child machine in each version. `sources` has its `src` in each; the last one also counts for later
+ * versions. A machine that runs itself or an ancestor has the shapes of that.
+ */
+export function shapesOfChild(parent: SnapshotToRestore, logic: AnyStateMachine, sources: readonly string[]) {
+  for (let each: SnapshotToRestore | undefined = parent; each; each = each.parent)
+    if (each.machine === logic) return each.shapes;
+  return parent.shapes?.map((shape, at) => shape?.children?.[sources[at] ?? (sources.at(-1) as string)]);
 }
 
 /** Whether a stored id is one that XState generated for an invoke of this machine. */
@@ -122,6 +136,7 @@ function moved(
 ) {
   const index = stateIndexOf(machine);
   const migrations: Migration[] = [];
+  const sources: string[] = [];
   let id = storedId;
   let src = storedSrc;
   let isNamed = false;
@@ -129,11 +144,13 @@ function moved(
     isInvoked ? id.replace(DEFAULT_ID, (_, position: string, stateId: string) => position + move(stateId)) : id;
   for (const migration of all) {
     const given = migrationEntry(migration.children, id);
-    if (given === null) return { id: null, src, isNamed, migrations };
-    migrations.push(migrationEntry(migration.actors, id) ?? migrationEntry(migration.actors, src) ?? UNCHANGED);
+    if (given === null) return { id: null, src, isNamed, migrations, sources };
+    // The name of inline logic has the id of its state.
+    sources.push(isInline(src) && sources.length > 0 && DEFAULT_ID.test(id) ? INLINE + id : src);
+    migrations.push(migrationEntry(migration.actors, id) ?? migrationEntry(migration.actors, src) ?? {});
     isNamed ||= given !== undefined;
     id = given ?? withState((stateId) => index.movedId(stateId, migration));
     src = migrationEntry(migration.ids, src) ?? src;
   }
-  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations };
+  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations, sources };
 }

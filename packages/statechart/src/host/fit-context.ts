@@ -1,161 +1,228 @@
-import type { AnyMachineSnapshot } from 'xstate';
 import { isPlainObject } from '../realms.ts';
-import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { copyOfInitial } from './copy-data.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
-import { type FormerFields, fieldAt, hasFieldAt, hasOtherFields, pathOfName } from './initial-fields.ts';
-import { isStillMade } from './input-fields.ts';
-import { convertsContext, hasEntries } from './migration.ts';
-import { newFieldsOf, withInitialValues } from './new-fields.ts';
-import { initialContextFor } from './own-fields.ts';
-import { type ContextFactory, contextFor, createPlaceholder } from './placeholder.ts';
-import type { SnapshotRecord } from './record.ts';
-import { comparablePaths, describeRenaming, forgottenAmong, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
-import { type Path, pathsOf, resultOf, type SchemaResult } from './schema-result.ts';
-import { ERASED } from './storable.ts';
+import { convertsContext, type Migration } from './migration.ts';
+import { declarationOf, entriesOf, type FormerFields, formerFieldsOf, kindOf, type Outline } from './outline.ts';
+import { type ActorRecord, UnconvertedError } from './record.ts';
+import type { Fields } from './storable.ts';
+
+// Takes a stored context through the versions of its machine. A version may declare its fields: by its recorded shape,
+// or, for the current one, by an object as `context`. When the context reaches such a version, it gets the defaults
+// that it lacks, and must have the declared fields.
+//
+// A row of version 1 in version 3 thus takes this way: the defaults of 1, migrate[1], the defaults of 2, migrate[2],
+// the defaults of 3. So each migration gets a context of the type that its version has.
+
+/** The fields of one version of a machine. */
+interface DeclaredFields {
+  readonly fields: Outline;
+  /** By their dotted paths. */
+  readonly defaults: Readonly<Fields>;
+}
+
+/** What is known of a stored context, and of the versions that it must pass. */
+interface ContextRoute {
+  /** The version that has stored it. */
+  readonly from: number;
+  /** One item for each version, from the stored one to the current one. */
+  readonly declared: readonly (DeclaredFields | undefined)[];
+  /** The migration from each of these versions to the next. The last ones may be missing. */
+  readonly migrations: readonly Migration[];
+  /** Whether `declared` has recorded shapes, and not an object as `context`. */
+  readonly isRecorded: boolean;
+  /** Whether the record has the id of its version's shape, so that it needs no check there. */
+  readonly isChecked: boolean;
+  /** Whether plain XState has stored it in the current version. Its JSON omits a field that is undefined. */
+  readonly isPlain: boolean;
+  /** The fields of the machine that has stored it, for the outline of the first declared version. */
+  formerFields(current: Outline): FormerFields | undefined;
+}
+
+/** Begins the reason why a stored context is refused. */
+export const CONTEXT_MISFIT = 'its context';
+
+/** Returns the context for the migration that has this index among those of a restore. */
+export type Prepare = (index: number, context: unknown) => unknown;
+
+interface FittedContext {
+  /** The paths that have got their defaults. */
+  readonly added: readonly string[];
+  /** The path of a NaN that a migration has added. */
+  readonly notNumber?: string | undefined;
+}
 
 /**
- * Migrates the context of a machine with `convert`, and gives its new fields their initial values.
- * A migration may change the context in place, so `original` returns it as it was stored.
- * It also returns the path of an added NaN, and what may be a renaming since `formerFields`.
+ * Replaces the context of a snapshot by one that fits the current machine. `convert` applies the migrations, which may
+ * change the context in place. `logicKey` finds the snapshot's outline in `record`.
  */
 export function fitContext(
-  { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
-  convert: (context: unknown) => unknown,
-  formerFields: FormerFields,
-  original: () => unknown,
-): {
-  readonly added: readonly string[];
-  /** Whether the machine has other initial fields than `formerFields`. */
-  readonly hasChanged: boolean;
-  readonly notNumber?: string | undefined;
-  readonly renaming?: string | undefined;
-} {
-  const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
+  fitting: SnapshotToRestore,
+  record: ActorRecord,
+  logicKey: string,
+  convert: (context: unknown, prepare: Prepare) => unknown,
+): FittedContext {
+  const { machine, migrations, snapshot, shapes, isPlain = false } = fitting;
+  // A view may show a finished root, but nothing reads a finished child.
+  const isRead = logicKey === '' || snapshot.status === 'active';
+  const declared = !isRead ? [] : (shapes ?? [...migrations.map(() => undefined), declarationOf(machine)]);
+  const fitter = new ContextFitter({
+    from: record.machineVersion ?? 1,
+    declared,
+    migrations,
+    isRecorded: shapes !== undefined,
+    isChecked: fitting.hasOwnShape === true,
+    isPlain: isPlain && !fitting.isMigrated,
+    // The record of another shape has passed a check, but the app may since have recorded its shapes anew.
+    formerFields: (fields) =>
+      record.shape && shapes ? requiredFieldsOf(fields) : formerFieldsOf(record, logicKey, fields),
+  });
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
-  const initial = initialContextFor(machine, snapshot.context, formerFields.names ?? []);
-  const hasChanged = hasOtherFields(formerFields.names, initial.names);
-  const former = comparablePaths(formerFields.names ?? [], initial.names);
-  const left = leftFieldsIn(snapshot.context, former, initial.whole).filter(
-    (field) => !isStillMade(machine, field, snapshot.context, formerFields),
-  );
-  const held = before
-    ? initial.names.map(pathOfName).filter((field) => fieldAt(snapshot.context, field) !== undefined)
-    : [];
-  const context = convert(snapshot.context);
-  if (before && (typeof context !== 'object' || context === null))
-    throw new Error('"context" of a migration must return the new context');
-  const values = newFieldsOf(machine, context, formerFields);
-  const added = [...values.keys()];
-  // JSON omits a field that is undefined, and plain XState leaves it so.
-  if (isPlain && !isMigrated) {
-    const omitted = added.filter((field) => Object.hasOwn(Object(initial.context), field));
-    snapshot.context = { ...Object.fromEntries(omitted.map((field) => [field, undefined])), ...(context as object) };
-    return { added: [], hasChanged };
-  }
-  const reset = added.filter(
-    (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
-  );
-  const lacking = held.filter((field) => hasFieldAt(context, field) === false);
-  const lost =
-    reset.length > 0 ? reset : forgottenAmong(lacking, original, context, initial.names.map(pathOfName), migrations);
-  if (lost.length > 0)
-    throw new Error(
-      `"context" of a migration drops ${lost.join(', ')}; return the whole context, or name that in "drops"`,
-    );
-  const renaming =
-    left.length > 0
-      ? describeRenaming({
-          stored: original(),
-          migrations,
-          left,
-          ...gainedFieldsIn(context, formerFields.names ?? [], initial.names),
-        })
-      : undefined;
-  snapshot.context = withInitialValues(machine, context, values) as SnapshotRecord['context'];
-  return { added, hasChanged, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
+  let context = convert(snapshot.context, (index, each) => fitter.at(index, each));
+  for (let index = migrations.length; index < declared.length; index++) context = fitter.at(index, context);
+  snapshot.context = context as Fields;
+  return { added: fitter.added, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
-type SchemaFit = { readonly added?: readonly string[]; readonly doubt?: string };
+/** Gives a context the defaults of each recorded shape, and checks nothing. */
+export const withDefaultsOf =
+  (shapes: SnapshotToRestore['shapes']): Prepare =>
+  (index, context) =>
+    Object.entries(shapes?.[index]?.defaults ?? {}).reduce(
+      (each, [path, value]) => (isLacking(each, path) ? withField(each, path, copyOfInitial(value)) : each),
+      context as Fields,
+    );
+
+/** Fits one context. Call `at` with each index of `route.declared` in turn, before the migration of that version. */
+class ContextFitter {
+  /** The paths that have got their defaults. */
+  readonly added: string[] = [];
+  readonly #route: ContextRoute;
+  /** The index of the last version that has declared its fields. */
+  #last: number | undefined;
+  /** The top-level fields that had a value, and the declared paths that were present, before the migrations since. */
+  #before: { readonly names: readonly string[]; readonly declared: readonly string[] } | undefined;
+
+  constructor(route: ContextRoute) {
+    this.#route = route;
+  }
+
+  /** Returns the context with the defaults of a version. Throws if it does not fit that version. */
+  at(index: number, given: unknown): unknown {
+    if (typeof given !== 'object' || given === null)
+      throw new Error('"context" of a migration must return the new context');
+    const { declared } = this.#route;
+    const own = declared[index];
+    const context = own ? this.#fit(index, given as Fields, own) : (given as Fields);
+    const next = declared.find((each, at) => at > index && each);
+    if (next && (own || index === 0)) {
+      const paths = entriesOf(next.fields).flatMap(([path, kind]) => (kind === 'optional' ? [] : path));
+      const hasValue = (path: string) => fieldAt(context, path) !== undefined;
+      this.#before = { names: Object.keys(context).filter(hasValue), declared: paths.filter(hasValue) };
+    }
+    if (own) this.#last = index;
+    return context;
+  }
+
+  #fit(index: number, given: Fields, own: DeclaredFields): Fields {
+    const { from, declared, migrations, isRecorded, isChecked, isPlain } = this.#route;
+    const drops = migrations.slice(this.#last ?? 0, index).flatMap((each) => each.drops ?? []);
+    const lost = this.#before?.declared.filter((path) => isLacking(given, path) && !isDropped(path, drops)) ?? [];
+    if (lost.length > 0)
+      throw new Error(
+        `"context" of a migration drops ${lost.join(', ')}; return the whole context, or name that in "drops"`,
+      );
+    const lacking = Object.keys(own.defaults).filter((path) => isLacking(given, path));
+    const context = lacking.reduce((each, path) => withField(each, path, this.#defaultOf(own, path)), given);
+    if (!isPlain || isRecorded) this.added.push(...lacking);
+    if (index === 0 && isChecked) return context;
+
+    const earlier = declared[this.#last ?? -1];
+    const former = earlier ? requiredFieldsOf(earlier.fields) : this.#route.formerFields(own.fields);
+    // Without a shape, only a comparison of two objects can show a change.
+    if (!former && !isRecorded) return context;
+    const misfit =
+      (former && !earlier && this.#renamingIn(given, own, former, lacking, drops)) ||
+      misfitOf(context, own.fields, former ?? new Map(), '');
+    if (!misfit) return context;
+    const advice = !isRecorded
+      ? 'run "npx synod shape FILE" on the earlier machine and then on this one, or convert it in "context" of a migration'
+      : earlier
+        ? `set it in "context" of migrate.${from + index - 1}`
+        : `it was stored before the shape of version ${from + index} was recorded, so see "npx synod explain SNAPSHOT_MISMATCH"`;
+    throw new UnconvertedError(`${CONTEXT_MISFIT} ${misfit}; ${advice}`);
+  }
+
+  /** A field that plain XState has omitted stays undefined, unless a shape says that it has a value. */
+  #defaultOf({ fields, defaults }: DeclaredFields, path: string): unknown {
+    const { isPlain, isRecorded } = this.#route;
+    const isOmitted = isPlain && (!isRecorded || fields[path] === 'optional');
+    return isOmitted ? undefined : copyOfInitial(defaults[path]);
+  }
+
+  /** Describes a new top-level field that would get its default, although it may be another one under a new name. */
+  #renamingIn(context: Fields, own: DeclaredFields, former: FormerFields, lacking: string[], drops: string[]) {
+    const appeared = lacking.filter((name) => !former.has(name) && Object.hasOwn(own.fields, name));
+    // A migration that removes an old field and sets a new one has dealt with the old one.
+    const hasSetNew = Object.keys(own.fields).some((name) => !former.has(name) && Object.hasOwn(context, name));
+    const gone = (this.#before?.names ?? Object.keys(context).filter((name) => context[name] !== undefined))
+      .filter((name) => former.has(name) && !Object.hasOwn(own.fields, name) && !isDropped(name, drops))
+      .filter((name) => Object.hasOwn(context, name) || !hasSetNew);
+    if (appeared.length === 0 || gone.length === 0) return undefined;
+    return `lacks the new field ${quoted(appeared)}, which may be a new name for ${quoted(gone)}`;
+  }
+}
+
+const quoted = (names: readonly string[]): string => names.map((name) => JSON.stringify(name)).join(', ');
+
+const requiredFieldsOf = (fields: Outline): FormerFields =>
+  new Map(entriesOf(fields).filter(([, kind]) => kind !== 'optional'));
 
 /**
- * Gives a context the defaults of the Standard Schema in `setup({ schemas: { context } })`, and returns the top-level
- * fields that got one. Throws if the schema refuses a context that is no draft. Any other problem is a
- * `doubt`. `stored` returns the context before the migrations.
+ * Describes the first field of an object that does not fit its outline. Only what differs from the `former` fields
+ * counts, because a step may give a field any value. No step can remove a top-level field.
  */
-export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): SchemaFit {
-  const { machine, context } = snapshot;
-  const schema = Object(machine.schemas).context?.['~standard'];
-  const name = `schemas.context of "${machine.id}"`;
-  if (!schema) return {};
-  const result = resultOf(() => schema.validate(context));
-  if (!result) return { doubt: `${name} throws or returns a promise, so it checks nothing; use a synchronous schema` };
-  if (result.issues) {
-    const paths = pathsOf(result);
-    // The message has only paths, because the text of an issue may quote a secret.
-    const shown = [...new Set(paths.map((path) => ['context', ...path].map(String).join('.')))].slice(0, 5).join(', ');
-    const before = Object(stored());
-    const isOwn = (path: Path) =>
-      valueAt(context, path) === ERASED ||
-      [before, { ...before, ...machine.config.context }].some((own) =>
-        isKept(valueAt(own, path), valueAt(context, path)),
-      );
-    // A draft has a refused value of the machine's own making. It may gain further such fields, but lose none.
-    const isDraft = paths.some(isOwn) && paths.every((path) => isOwn(path) || valueAt(before, path) === MISSING);
-    // A step may add an unfinished item. So a nested field must also have left a stray one behind, as a renaming does.
-    const isNeverMissing = (path: Path) =>
-      valueAt(context, path) === MISSING &&
-      comesFromInput(snapshot, path) &&
-      (path.length === 1 || hasStrayField(context, path.slice(0, -1), () => schema.validate(context)));
-    if (!isDraft || paths.some(isNeverMissing)) throw new Error(`after the migration, ${name} refuses ${shown}`);
-    return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
+function misfitOf(object: Fields, outline: Outline, former: FormerFields, prefix: string): string | undefined {
+  for (const [name, part] of Object.entries(outline)) {
+    const path = prefix + name;
+    if (part === 'optional') continue;
+    if (!Object.hasOwn(object, name) && !(prefix && former.has(path))) return `lacks the field "${path}"`;
+    const value = object[name];
+    const was = former.get(path);
+    if (value === undefined || value === null || part === 'any' || was === 'any') continue;
+    const kind = typeof part === 'string' ? part : 'object';
+    const hasNewFields = () => entriesOf(part as Outline, `${path}.`).some(([inner]) => !former.has(inner));
+    const hasChanged = was ? was !== kind : kind === 'object' && hasNewFields();
+    if (hasChanged && kindOf(value) !== kind) return `has the type ${kindOf(value)} in "${path}", and needs ${kind}`;
+    const inner =
+      typeof part === 'object' && isPlainObject(value) && misfitOf(value as Fields, part, former, `${path}.`);
+    if (inner) return inner;
   }
-  // A schema may return the same default object each time.
-  const filled = Object(withDefaults(context, copyOfInitial(result.value, context)));
-  const added = Object.keys(filled).filter((field) => !Object.is(filled[field], context[field]));
-  if (added.length === 0) return {};
-  // A default changes nothing in the output. Anything else that the context lacks has come from a transform.
-  const again = resultOf(() => schema.validate(filled));
-  const transformed = added.find(
-    (field) => again?.issues || !isSame(Object(again?.value)[field], Object(result.value)[field]),
-  );
-  if (transformed)
-    return {
-      doubt: `it gets no defaults, because ${name} transforms what "${transformed}" lacks; add them in "context"`,
-    };
-  snapshot.context = filled;
-  return { added };
+  return undefined;
 }
 
-/** Whether each new context has a missing field: the schema of the input requires it, and the context takes it over. */
-function comesFromInput({ machine: { schemas, config }, context }: AnyMachineSnapshot, path: Path): boolean {
-  const refused = pathsOf(resultOf(() => Object(schemas).input?.['~standard'].validate(context)));
-  if (typeof config.context !== 'function' || !refused.some((each) => isSame(each, path))) return false;
-  const [field = ''] = path;
-  const value = createPlaceholder();
-  return Object(contextFor(config.context as ContextFactory, { ...context, [field]: value }))[field] === value;
+/** A top-level field may have dots in its name. */
+const keysOf = (context: Fields, path: string): string[] => (Object.hasOwn(context, path) ? [path] : path.split('.'));
+
+const fieldAt = (context: Fields, path: string): unknown =>
+  keysOf(context, path).reduce<unknown>((owner, key) => Object(owner)[key], context);
+
+/** Whether a context has the object to which a field belongs, but not that field. */
+export function isLacking(context: Fields, path: string): boolean {
+  const keys = keysOf(context, path);
+  const name = keys.pop() as string;
+  const owner = keys.length > 0 ? fieldAt(context, keys.join('.')) : context;
+  return (owner === context || isPlainObject(owner)) && !Object.hasOwn(owner as object, name);
 }
 
-/** Whether the object at `path` has a field that the schema does not know, and for which it takes any value. */
-function hasStrayField(context: unknown, path: Path, validate: () => SchemaResult | Promise<unknown>): boolean {
-  const owner = Object(valueAt(context, path));
-  return Object.entries(owner).some(([key, value]) => {
-    owner[key] = MISSING;
-    const refused = pathsOf(resultOf(validate));
-    owner[key] = value;
-    return !refused.some((each) => isSame(each, [...path, key]));
-  });
+/** Copies the objects on the way to a field, because other fields may share them. */
+function withField(object: Fields, path: string, value: unknown): Fields {
+  const [name = '', ...rest] = path.split('.');
+  return { ...object, [name]: rest.length > 0 ? withField(object[name] as Fields, rest.join('.'), value) : value };
 }
 
-const MISSING = Symbol('missing');
-
-/** A path ends early at a value that is no object or array, such as a Map. */
-const valueAt = (context: unknown, path: Path): unknown =>
-  path.reduce((owner, key) => {
-    if (!isPlainObject(owner) && !Array.isArray(owner)) return owner;
-    return key in owner ? Reflect.get(owner, key) : MISSING;
-  }, context);
-
-/** Whether a value has at most gained fields. */
-const isKept = (before: unknown, after: unknown): boolean => isSame(withAdditions(before, before, after), after);
+/** Whether `drops` names a field, or an object that has it. */
+function isDropped(path: string, drops: readonly string[]): boolean {
+  const keys = path.split('.');
+  return drops.some((each) => each.split('.').every((key, at) => (key === '*' ? at < keys.length : key === keys[at])));
+}

@@ -1,6 +1,7 @@
 import type { AnyStateMachine, StateValue } from 'xstate';
 import { hasEntries, leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
 import type { MachineStateNode, SnapshotRecord } from './record.ts';
+import type { MachineShape } from './shape.ts';
 
 // Migrates the states and the history of a stored snapshot.
 // Each function throws an Error that describes any mismatch.
@@ -9,7 +10,13 @@ import type { MachineStateNode, SnapshotRecord } from './record.ts';
 export interface SnapshotToRestore {
   readonly machine: AnyStateMachine;
   readonly migrations: readonly Migration[];
+  /** The recorded shape of each version, from the stored one to the current one. Undefined if the app has none. */
+  readonly shapes?: readonly (MachineShape | undefined)[] | undefined;
+  /** Whether the record has the id of the first of those shapes. */
+  readonly hasOwnShape?: boolean;
   readonly snapshot: SnapshotRecord;
+  /** Set for a child machine. */
+  readonly parent?: SnapshotToRestore;
   /** Whether release 0.2.0 wrote the record. Its records do not list finished timers and invokes. */
   readonly isOld: boolean;
   /** Whether plain XState wrote the snapshot. It is `isOld` too, and has no timers. */

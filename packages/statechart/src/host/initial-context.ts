@@ -3,8 +3,6 @@ import { isMachine } from '../open/functions.ts';
 import { unlessPromise } from '../returned-promise.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import { type InternalActor, originalMethodsOf } from './internals.ts';
-import { initialContextOfActor } from './own-fields.ts';
-import type { ContextFactory } from './placeholder.ts';
 
 // XState gives the same initial context to all actors of a machine. If one of them changes it in place, each later
 // actor would be stored with that change. So a stored actor starts from its own copy.
@@ -26,12 +24,10 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
   const original = originals.get(config) ?? config;
   const initial: unknown = original.context;
   if (!initial) return init();
-  let made: unknown;
-  const make = (args: object) => {
-    made = keeper.adopt(unlessPromise((initial as ContextFactory)(args), actor.system, 'The function "context"'));
-    return made;
-  };
-  const context = typeof initial === 'function' ? make : keeper.adopt(initial);
+  const context =
+    typeof initial === 'function'
+      ? (args: object) => keeper.adopt(unlessPromise(initial(args), actor.system, 'The function "context"'))
+      : keeper.adopt(initial);
   const replacement = { ...original, context };
   originals.set(replacement, original);
   Reflect.set(machine, 'config', replacement);
@@ -40,6 +36,4 @@ export function initWithOwnContext(actor: InternalActor, keeper: ContextKeeper):
   } finally {
     Reflect.set(machine, 'config', config);
   }
-  // By the first save, an entry action may have changed the context.
-  if (config === original && made) initialContextOfActor(actor, { machine, context: made });
 }

@@ -11,7 +11,6 @@ import type { ContextKeeper } from './context-keeper.ts';
 import { hookDelays } from './delays.ts';
 import { initWithOwnContext } from './initial-context.ts';
 import { type InternalActor, isMachineSnapshot, originalMethodsOf, type SystemInternals } from './internals.ts';
-import { checkPassed } from './missing-fields.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 import { hookGuards, withCheckedGuards } from './synchronous-guards.ts';
 
@@ -128,10 +127,7 @@ export function interceptActor(actor: InternalActor, keeper: ContextKeeper | und
   scope.actionExecutor = (action) => {
     const isCustom = !!action.exec && !action.type.startsWith('xstate.');
     const passed = keeper && (isCustom ? action.params : dataOf(action));
-    if (passed !== undefined) {
-      keeper?.noteRead(actor);
-      checkPassed(actor.logic as AnyStateMachine, action.info, passed);
-    }
+    if (passed !== undefined) keeper?.noteRead(actor);
     if (!isCustom) return actionExecutor(action);
     actionExecutor({ ...action, exec: keeper ? deferred(actor, action, keeper) : () => runAtOnce(actor, action) });
   };

@@ -2,8 +2,10 @@
 
 export { builtInStartOf } from '../built-in-start.ts';
 export { hasRules } from '../live/needs-actor.ts';
+export { actionsAndInvokesOf } from '../supported.ts';
 export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
+export { chartShapeOf, checkShape, childMachinesOf } from './check-shape.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { isSame, withDefaults, without as withoutPaths } from './context-parts.ts';
@@ -13,17 +15,11 @@ export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { dropFinishedChildren } from './finished-children.ts';
+export { CONTEXT_MISFIT, isLacking } from './fit-context.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
-export {
-  fieldPathsOf,
-  hasFieldAt,
-  hasOtherFields,
-  initialContextOf,
-  pathOfName,
-} from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
 export {
   DELIVER,
@@ -43,12 +39,14 @@ export {
   toPersistedSnapshot,
 } from './json-snapshot.ts';
 export { fittingTraits } from './json-traits.ts';
+export type { MatchesShape } from './matches-shape.ts';
 export {
   changesValues,
   checkVersions,
   conversionsOfEvent,
   convertsContext,
   convertsMessages,
+  currentShapeOf,
   leafPathsOf,
   type MessageValues,
   MISSING_MIGRATION,
@@ -62,11 +60,9 @@ export {
   type Versions,
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent, outcomeOfStep } from './outcome.ts';
-export { initialFieldNamesFor } from './own-fields.ts';
-export { contextFor } from './placeholder.ts';
+export { declarationOf, entriesOf, formerFieldsOf, listsOtherFields, type Outline } from './outline.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
-export { describeRenaming, gainedFieldsIn, leftFieldsIn } from './renaming.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';
 export { RestoredLinks } from './restore-links.ts';
 export {
@@ -88,6 +84,8 @@ export {
 } from './retry-policy.ts';
 export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
+export { finishedStatesOf } from './settle.ts';
+export type { ChartShape, MachineShape, StateShape } from './shape.ts';
 export { ACTOR, BUFFER, CHILD, ERASED, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
 export type { Successor } from './successor.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';

@@ -3,7 +3,7 @@ import { isDate } from '../dates.ts';
 import { describeError, SynodError, unlessThrown } from '../errors.ts';
 import { fittingTraits } from './json-traits.ts';
 import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
-import { isRemoved, type Versions } from './migration.ts';
+import { hasEntries, isRemoved, type Migration, type Versions } from './migration.ts';
 import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
 import type { Fields } from './storable.ts';
 
@@ -32,15 +32,16 @@ export interface SnapshotContent<Work = unknown> {
 
 /** A shared object is stored whole in each of its places. @throws SynodError `NOT_SERIALISABLE`. */
 export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
-  const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed, initialFields } = record;
+  const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed } = record;
   const content = {
     format: FORMAT,
     version: machineVersion,
     timers: timers.length > 0 ? timers : undefined,
     fired,
     schedules,
-    initialFields,
-    inputReads: record.inputReads,
+    shape: record.shape,
+    outlines: record.outlines,
+    initialFields: record.initialFields,
     traits: record.traits,
     unnamed: unnamed || undefined,
     dropped: dropped?.length ? dropped : undefined,
@@ -115,13 +116,16 @@ export function fromRow<Work>(name: string, given: unknown, options: ReadOptions
  * never store its version.
  */
 function checkMigratesOnce(name: string, given: unknown, record: ActorRecord, versions: Versions): void {
-  const { version = 1, migrate } = versions;
-  if (!migrate || !record.plain || record.machineVersion === version || 'status' in Object(given)) return;
+  const { version = 1, migrate = {} } = versions;
+  if (!convertsAny(migrate) || !record.plain || record.machineVersion === version || 'status' in Object(given)) return;
   throw new SynodError(
     'SNAPSHOT_VERSION_UNKNOWN',
     `The snapshot of "${name}" has no "status", so load may have built it from columns, and would have it migrated on each call. Store all of the snapshot, and wake such rows before you add a migration.`,
   );
 }
+
+const convertsAny = (migrate: Readonly<Record<number, Migration>>): boolean =>
+  hasEntries(Object.values(migrate).filter((each) => !isRemoved(each)));
 
 /** Some libraries leave out empty objects, and some apps store only `value` and `context`. */
 function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotRecord {
@@ -152,7 +156,7 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
   if (field.format > FORMAT) throw new Error('a later release of Synod has written it; upgrade Synod');
   const content = Object.assign(field, { snapshot: stored });
   reviveTypes(content, field.types ?? []);
-  const { version, snapshot, timers = [], unnamed = 0, fired, schedules, initialFields, dropped, work } = content;
+  const { version, snapshot, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
   const record = {
     version: RECORD_VERSION,
     machineVersion: version,
@@ -161,8 +165,9 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
     unnamed,
     fired,
     schedules,
-    initialFields,
-    inputReads: content.inputReads,
+    shape: content.shape,
+    outlines: content.outlines,
+    initialFields: content.initialFields,
     traits: fittingTraits({ snapshot, timers }, content.traits),
   };
   return { record: record as ActorRecord, dropped, work: work as Work };
@@ -171,7 +176,7 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
 function plainRecord(name: string, snapshot: SnapshotRecord, options: Versions & PlainOrigin): ActorRecord {
   const { version = 1, migrate = {}, plainVersion } = options;
   // Code that does not use Synod drops the field. Without the app's word, a migrated row could be migrated again.
-  if (plainVersion === undefined && !Object.values(migrate).every(isRemoved))
+  if (plainVersion === undefined && convertsAny(migrate))
     throw new SynodError(
       'SNAPSHOT_VERSION_UNKNOWN',
       `The snapshot of "${name}" has no field "synod", so it is unknown which migrations it needs. If all such snapshots are from version 1, and no code writes them any more, pass plainVersion: 1.`,

@@ -2,17 +2,22 @@ import type { AnyEventObject, AnyStateMachine, EventObject, StateValue } from 'x
 import { SynodError } from '../errors.ts';
 import { isPromise } from '../realms.ts';
 import type { MachineStateNode } from './record.ts';
+import type { Shape } from './shape.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the program no longer has the types of old values
 type Conversion<T = unknown> = (old: any) => T;
 
-/** How a stored actor changes from one version of its machine to the next. Keys are names of the old version. */
-export interface Migration {
+/**
+ * How a stored actor changes from one version of its machine to the next. Keys are names of the old version.
+ * `TState` has the paths of the new version's states.
+ */
+export interface Migration<TState extends string = string> {
   /**
    * Renamed and moved states, by path: `{ cart: 'basket', 'paying.card': 'checkout.card' }`.
-   * Their substates, timers, children and history follow.
+   * Their substates, timers, children and history follow. A function chooses the path from the old context:
+   * `{ cart: (old) => (old.items.length > 0 ? 'basket' : 'empty') }`.
    */
-  readonly states?: Readonly<Record<string, string>>;
+  readonly states?: Readonly<Record<string, TState | Conversion<TState>>>;
   /** Changed `id`s of states, and changed names in `setup({ actors })`. */
   readonly ids?: Readonly<Record<string, string>>;
   /**
@@ -66,7 +71,23 @@ export interface Versions {
    * entry, so without any entry, the data is restored as it is.
    */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
+  /**
+   * The shape of each version. `synod shape` writes it into a module, together with `version` and `migrate`; pass
+   * `...versions` of that module. A machine whose `context` is a function needs it.
+   */
+  readonly shapes?: Readonly<Record<number, Shape>> | undefined;
+  /**
+   * Runs a machine whose `context` is a function without `shapes`. Synod then does not notice that a stored context
+   * lacks a new field, or has an old type. Default false.
+   */
+  readonly uncheckedShape?: boolean | undefined;
 }
+
+export const currentShapeOf = ({ version = 1, shapes }: Versions): Shape | undefined => shapes?.[version];
+
+/** The shape of each version, from `from` to the current one. */
+export const shapesFrom = (from: number, { version = 1, shapes }: Versions): (Shape | undefined)[] | undefined =>
+  shapes && Array.from({ length: version - from + 1 }, (_, at) => shapes[from + at]);
 
 export interface MessageValues {
   readonly event: EventObject;
@@ -80,7 +101,8 @@ const isText = (value: unknown): boolean => typeof value === 'string' && value !
 
 /** The valid values of each map of a migration. */
 const MAPS = new Map<string, (value: unknown) => boolean>([
-  ['states', isText],
+  // The empty path is the root, for the states of a region that a parallel root has lost.
+  ['states', (value) => typeof value === 'string' || typeof value === 'function'],
   ['ids', isText],
   ['delays', (value) => value === null || isText(value) || typeof value === 'number'],
   ['children', (value) => value === null || isText(value)],
@@ -95,10 +117,15 @@ export type ConvertedField = (typeof CONVERTED_FIELDS)[number];
 const FUNCTIONS = [...CONVERTED_FIELDS, 'recover'];
 
 /** @throws SynodError `MIGRATION_INVALID`. */
-export function checkVersions({ version = 1, migrate }: Versions): void {
+export function checkVersions({ version = 1, migrate, shapes, uncheckedShape = false }: Versions): void {
   if (!Number.isSafeInteger(version) || version < 1)
     throw invalid(
       `version is ${typeof version === 'string' ? JSON.stringify(version) : version}; use a whole number from 1`,
+    );
+  if (typeof uncheckedShape !== 'boolean') throw invalid('uncheckedShape must be true or false');
+  if (shapes !== undefined && (!shapes?.[version]?.states || shapes[version + 1]))
+    throw invalid(
+      `version is ${version}, which is not the last one in shapes; pass all of ...versions, and raise the version with "npx synod shape --raise"`,
     );
   if (migrate === undefined) return;
   if (!isRecord(migrate)) throw invalid('migrate is no object; write { 1: { states, context } }');
@@ -136,10 +163,8 @@ function checkMigration(migration: Migration, place: string, from: number): void
     checkMigration(child, `${place}.actors.${name}`, from);
 }
 
-/** Stands for a version without an entry for a child, so that its migrations have the positions of its parent's. */
-export const UNCHANGED: Migration = {};
-
-export const hasEntries = (migrations: readonly Migration[]): boolean => migrations.some((each) => each !== UNCHANGED);
+export const hasEntries = (migrations: readonly Migration[]): boolean =>
+  migrations.some((each) => Object.keys(each).length > 0);
 
 export const convertsContext = ({ context, recover }: Migration): boolean => !!(context ?? recover);
 
@@ -217,13 +242,33 @@ export const migratedEvent = (event: EventObject, migrations: readonly Migration
 export const migrationEntry = <T>(map: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>
   map && Object.hasOwn(map, name) ? map[name] : undefined;
 
-/** Returns a state's path after a migration. The longest renamed prefix wins. */
+/**
+ * Returns a state's path after a migration. The longest renamed prefix wins.
+ * A path that a function chooses stays as it is, unless the migration comes from `withChosenStates`.
+ */
 export function migratedStatePath(path: string, { states }: Migration): string {
   for (let end = path.length; end > 0; end = path.lastIndexOf('.', end - 1)) {
     const moved = migrationEntry(states, path.slice(0, end));
-    if (moved !== undefined) return moved + path.slice(end);
+    if (moved !== undefined) return typeof moved === 'string' ? moved + path.slice(end) : path;
   }
   return path;
+}
+
+/** Replaces each function in `states` by its result for one old context. A function runs only if its path is needed. */
+export function withChosenStates(migration: Migration, oldContext: () => unknown): Migration {
+  if (!migration.states) return migration;
+  const states = { ...migration.states };
+  for (const [path, choose] of Object.entries(states)) {
+    if (typeof choose !== 'function') continue;
+    let chosen: unknown;
+    const get = () => {
+      chosen ??= choose(oldContext());
+      if (typeof chosen === 'string') return chosen;
+      throw new Error(`the function for "${path}" in "states" must return the path of a state`);
+    };
+    Object.defineProperty(states, path, { get });
+  }
+  return { ...migration, states };
 }
 
 /** Returns the dotted paths of the leaf states in a state value. */

@@ -21,10 +21,15 @@ export interface ActorRecord {
   readonly timers: readonly TimerRecord[];
   readonly fired?: FiredTimes;
   readonly schedules?: readonly ScheduleRecord[];
-  /** The paths of each machine's initial fields: the root's under '', and a child's under its `logicKeyOf`. */
+  /** The id of the recorded shape that its contexts fit. */
+  readonly shape?: string | undefined;
+  /**
+   * Without a shape, the outline of each object as `context`, such as `['total:number']`. The root's is under '', and a
+   * child's under its `logicKeyOf`.
+   */
+  readonly outlines?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** Under the same keys, the paths of the initial fields. Only 0.9.0 has written them. */
   readonly initialFields?: Readonly<Record<string, readonly string[]>> | undefined;
-  /** Under the same keys, the fields of the input that a function as `context` reads. */
-  readonly inputReads?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Added by the owner of a sleeping entity. The next record has those timers itself. */
   readonly gained?: GainedTimers | undefined;
   /** How many children without an id were spawned so far. */

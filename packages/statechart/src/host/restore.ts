@@ -4,8 +4,9 @@ import { isMachine } from '../open/functions.ts';
 import type { ActorHost } from './actor-host.ts';
 import { StorageDecoder } from './decoder.ts';
 import { ContextConverter } from './dropped.ts';
-import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
-import { fitContext, fitSchema } from './fit-context.ts';
+import { type ActiveInvoke, type MigratedChild, migrateChildren, shapesOfChild } from './fit-children.ts';
+import { fitContext, type Prepare, withDefaultsOf } from './fit-context.ts';
+import { fitSchema } from './fit-schema.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import {
   type DelayedTransition,
@@ -18,22 +19,25 @@ import {
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
-import { formerFieldsAt } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
   type ConvertedField,
   convertsContext,
   convertsEvent,
+  leafPathsOf,
   type Migration,
   migrationsFrom,
+  shapesFrom,
   type Versions,
+  withChosenStates,
 } from './migration.ts';
-import { initialContextOfActor } from './own-fields.ts';
+import { declarationOf, listsOtherFields, logicKeyOf } from './outline.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
   type ChildRecord,
   type DroppedFields,
+  type MachineStateNode,
   RECORD_VERSION,
   type SnapshotRecord,
   snapshotMismatchError,
@@ -41,7 +45,8 @@ import {
 } from './record.ts';
 import { RestoredLinks } from './restore-links.ts';
 import { type DecodedTimer, RestoredTimers } from './restore-timers.ts';
-import { escapeId, unescapeText } from './storable.ts';
+import { finishedStatesOf, finishState } from './settle.ts';
+import { unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 import { withWallClock } from './wall-clock.ts';
@@ -82,10 +87,6 @@ export interface RestoreResult {
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   readonly migrationsAt: (storedPath: ActorIdPath) => readonly Migration[];
-  /** The context fields of an actor that have got their initial values. */
-  readonly addedFieldsAt: (storedPath: ActorIdPath) => readonly string[];
-  /** The context fields of an actor that have got the defaults of a schema. */
-  readonly defaultsAt: (storedPath: ActorIdPath) => readonly string[];
   /** Sets the timers, and takes the first step. */
   start(): StepTransaction;
 }
@@ -121,10 +122,17 @@ interface RestorePlan {
   readonly timers: readonly MigratedTimer[];
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
-  readonly addedFields?: readonly string[];
-  /** The initial fields that the record has for a machine. */
-  readonly formerNames?: readonly string[];
-  defaults?: readonly string[];
+  /** The parallel states that its migrations have finished. */
+  readonly finished?: readonly MachineStateNode[];
+  readonly shapes?: SnapshotToRestore['shapes'];
+}
+
+/** Identifies a stored actor. */
+interface ActorPlace extends Pick<RestorePlan, 'path' | 'owner'> {
+  /** Names it for people. */
+  readonly name: string;
+  /** Its key in the record's `outlines`. */
+  readonly logicKey: string;
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
@@ -145,8 +153,6 @@ class Restoration implements RestoreResult {
   readonly timers: RestoredTimers['all'];
   readonly gainedStarts: ReadonlyMap<string, number>;
   readonly migrationsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.migrations ?? [];
-  readonly addedFieldsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.addedFields ?? [];
-  readonly defaultsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.defaults ?? [];
   readonly #record: ActorRecord;
   readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -189,11 +195,11 @@ class Restoration implements RestoreResult {
     const isPlain = record.plain !== undefined;
     const isOld = isPlain || record.machineVersion === undefined;
     const migrations = migrationsFrom(from, versions);
+    const shapes = shapesFrom(from, versions);
+    const hasOwnShape = record.shape !== undefined && record.shape === shapes?.[0]?.id;
     const plan = this.#fit(
-      { machine, snapshot, migrations, isOld, isPlain, isMigrated: from < to },
-      [],
-      '',
-      'the machine',
+      { machine, snapshot, migrations, shapes, hasOwnShape, isOld, isPlain, isMigrated: from < to },
+      { path: [], owner: '', name: 'the machine', logicKey: '' },
     );
     this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
     this.#collect(this.actor.root, plan, snapshot);
@@ -202,8 +208,6 @@ class Restoration implements RestoreResult {
     if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
     if (this.#unconverted) throw new UnconvertedError(this.#unconverted);
-    for (const { actor, plan } of this.#actors.values())
-      if (plan.formerNames) initialContextOfActor(actor, actor._snapshot as AnyMachineSnapshot, plan.formerNames);
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -216,6 +220,8 @@ class Restoration implements RestoreResult {
       step.isDirty = this.#isMigrated || !!this.#plain || hasChanged;
       this.#timers.arm(this.actor.scheduler, this);
       this.actor.startRestored();
+      for (const { actor, plan } of [...this.#actors.values()].reverse())
+        for (const state of plan.finished ?? []) finishState(actor, state, step);
       // Sending `INIT` triggers only `always` transitions.
       for (const { actor } of this.#actors.values()) if (hasNewAlways(actor, this.#isMigrated)) actor.send(INIT);
     });
@@ -228,8 +234,9 @@ class Restoration implements RestoreResult {
   #fitSchema({ _snapshot: snapshot, _parent }: InternalActor, plan: RestorePlan): void {
     if (!isMachineSnapshot(snapshot) || (snapshot.status !== 'active' && _parent)) return;
     const stored = () => this.#links.linked(this.#copiers.get(keyOf(plan.path))?.('context'));
-    const { added = [], doubt } = fitSchema(snapshot, stored);
-    plan.defaults = added;
+    const declared = plan.shapes ?? [declarationOf(snapshot.machine)];
+    const defaults = Object.assign({}, ...declared.map((each) => each?.defaults).reverse());
+    const { added = [], doubt } = fitSchema(snapshot, stored, defaults);
     this.#addFields(added);
     if (doubt) this.schemaDoubts.push(doubt);
   }
@@ -253,7 +260,7 @@ class Restoration implements RestoreResult {
   }
 
   /** Converts the input and the output of an actor. Returns a function that converts its context. */
-  #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, owner: string, name: string) {
+  #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], { path, owner, name }: ActorPlace) {
     const { contexts } = this;
     const copyOf = this.#copiers.get(keyOf(path));
     if (!copyOf || !contexts) return (context: unknown) => context;
@@ -262,28 +269,32 @@ class Restoration implements RestoreResult {
       this.values.push({ name: `the ${field} of ${name}`, migrations, source: field });
     // A migration may change its context in place. An object of several actors would then be migrated once for each.
     const needsCopy = path.length > 0 && migrations.some(convertsContext);
-    return (context: unknown) => contexts.convert(needsCopy ? copyOf('context') : context, migrations, owner, name);
+    return (context: unknown, prepare: Prepare) =>
+      contexts.convert(needsCopy ? copyOf('context') : context, migrations, owner, name, prepare);
+  }
+
+  /** A copy of a stored context after `some` migrations. */
+  #contextAfter(some: readonly Migration[], { path, owner, shapes }: Pick<RestorePlan, 'path' | 'owner' | 'shapes'>) {
+    const prepare = withDefaultsOf(shapes);
+    const stored = this.#copiers.get(keyOf(path))?.('context');
+    return prepare(some.length, this.contexts?.preview(stored, some, owner, prepare));
   }
 
   /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
-  #fit(fitting: SnapshotToRestore, path: ActorIdPath, owner: string, name: string): RestorePlan {
-    const { snapshot } = fitting;
-    const convert = this.#convert(snapshot, fitting.migrations, path, owner, name);
+  #fit(given: SnapshotToRestore, place: ActorPlace): RestorePlan {
+    const { machine, snapshot, shapes } = given;
+    const { path, owner, logicKey } = place;
+    const migrations = given.migrations.map((each, at, all) =>
+      withChosenStates(each, () => this.#contextAfter(all.slice(0, at), { path, owner, shapes })),
+    );
+    const fitting = { ...given, migrations };
+    const convert = this.#convert(snapshot, migrations, place);
+    const leaves = this.#isMigrated ? leafPathsOf(snapshot.value) : [];
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
-    const formerFields = formerFieldsAt(this.#record, path.map(escapeId));
-    const original = () => this.#copiers.get(keyOf(path))?.('context') ?? snapshot.context;
-    const {
-      added: addedFields,
-      hasChanged,
-      notNumber,
-      renaming,
-    } = fitContext(fitting, convert, formerFields, original);
-    // A view may show a finished root, but nothing reads a finished child.
-    const isRead = path.length === 0 || snapshot.status === 'active';
-    if (renaming && isRead) this.#unconverted ??= `in ${name}, ${renaming}`;
-    this.#addFields(addedFields);
-    this.#hasOtherFields ||= hasChanged;
+    const { added, notNumber } = fitContext(fitting, this.#record, logicKey, convert);
+    this.#addFields(added);
+    this.#hasOtherFields ||= !shapes && listsOtherFields(this.#record, logicKey, machine);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));
@@ -292,32 +303,28 @@ class Restoration implements RestoreResult {
     snapshot.children = {};
     if (snapshot.ended) delete snapshot.ended;
     for (const child of kept) {
-      const { storedId, id, record, logic, migrations } = child;
-      snapshot.children[id] = record;
-      const inner = [...path, storedId];
-      const { snapshot: stored, src, owner = `${this.#from} ${JSON.stringify(inner)}` } = record;
-      const fit = (): RestorePlan => {
-        if (isMachine(logic))
-          return this.#fit({ ...fitting, machine: logic, snapshot: stored, migrations }, inner, owner, `"${src}"`);
-        const convert = this.#convert(stored, migrations, inner, owner, `"${src}"`);
-        if (stored.context !== undefined) stored.context = convert(stored.context) as SnapshotRecord['context'];
-        const own = this.#timers.storedOf(inner).map((timer) => ({ timer }));
-        return { path: inner, owner, children: [], migrations, timers: own, delays: [], invokes: [] };
-      };
-      children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
+      snapshot.children[child.id] = child.record;
+      const fit = () => this.#fitChild(child, fitting, place);
+      children.push([child, explained(`its actor "${child.storedId}" does not fit`, fit)]);
     }
-    const { migrations } = fitting;
-    return {
-      path,
-      owner,
-      children,
-      migrations,
-      timers,
-      delays,
-      invokes,
-      addedFields,
-      formerNames: formerFields.names ?? [],
-    };
+    const finished = finishedStatesOf(fitting, leaves, active);
+    return { path, owner, children, migrations, timers, delays, invokes, finished, shapes };
+  }
+
+  #fitChild(child: MigratedChild, parent: SnapshotToRestore, outer: ActorPlace): RestorePlan {
+    const { storedId, record, logic, migrations, sources } = child;
+    const path = [...outer.path, storedId];
+    const { snapshot, src, owner = `${this.#from} ${JSON.stringify(path)}` } = record;
+    const place = { path, owner, name: `"${src}"`, logicKey: logicKeyOf(outer.logicKey, child.storedSrc) };
+    if (isMachine(logic)) {
+      const shapes = parent.shapes && shapesOfChild(parent, logic, [...sources, src]);
+      return this.#fit({ ...parent, machine: logic, snapshot, migrations, shapes, parent }, place);
+    }
+    const convert = this.#convert(snapshot, migrations, place);
+    if (snapshot.context !== undefined)
+      snapshot.context = convert(snapshot.context, (_, context) => context) as SnapshotRecord['context'];
+    const timers = this.#timers.storedOf(path).map((timer) => ({ timer }));
+    return { path, owner, children: [], migrations, timers, delays: [], invokes: [] };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {
@@ -337,9 +344,9 @@ class Restoration implements RestoreResult {
   }
 
   /** Adds the timers of an actor, and the invokes that the record lacks. */
-  #complete(source: InternalActor, { path, owner, children, migrations, timers, delays, invokes }: RestorePlan): void {
-    const contextAfter = (some: readonly Migration[]) =>
-      this.#links.linked(this.contexts?.preview(this.#copiers.get(keyOf(path))?.('context'), some, owner));
+  #complete(source: InternalActor, own: RestorePlan): void {
+    const { path, children, migrations, timers, delays, invokes } = own;
+    const contextAfter = (some: readonly Migration[]) => this.#links.linked(this.#contextAfter(some, own));
     for (const [child] of this.#isMigrated ? children : [])
       if (!fitInput(source, child, migrations, contextAfter)) this.unjudged.push(child.storedId);
     for (const migrated of timers) {

@@ -2,11 +2,10 @@ import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { handlesEvent } from './fit-names.ts';
-import { logicKeyOf } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
-import { checkPassed } from './missing-fields.ts';
-import { initialContextOfActor } from './own-fields.ts';
+import { currentShapeOf, type Versions } from './migration.ts';
+import { declarationOf, logicKeyOf } from './outline.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
@@ -41,22 +40,22 @@ export interface ActorTree {
 export const saveActor = (
   name: string,
   tree: ActorTree,
-  version = 1,
+  versions: Versions = {},
   stopping: readonly InternalActor[] = [],
   options?: EncoderOptions,
-): ActorRecord => new Saving(name, tree, stopping, options).record(version);
+): ActorRecord => new Saving(name, tree, stopping, options).record(versions);
 
 /** As `saveActor`, and also returns the path that each actor has in the record. */
-export function saveActorWithPaths(name: string, tree: ActorTree, version: number) {
+export function saveActorWithPaths(name: string, tree: ActorTree, versions: Versions) {
   const saving = new Saving(name, tree, []);
-  return { record: saving.record(version), pathOf: (actor: InternalActor) => saving.pathOf(actor) };
+  return { record: saving.record(versions), pathOf: (actor: InternalActor) => saving.pathOf(actor) };
 }
 
 /** The actors to which stored values refer, with their ancestors. @throws SynodError `NOT_SERIALISABLE`. */
 export function referencedActorsOf(tree: ActorTree, stopping: readonly InternalActor[]): ReadonlySet<InternalActor> {
   const saving = new Saving(tree.root.id, tree, stopping);
   saving.referenced = new Set();
-  saving.record(1);
+  saving.record({});
   for (const { _parent } of saving.referenced) if (_parent) saving.referenced.add(_parent);
   return saving.referenced;
 }
@@ -80,8 +79,7 @@ class Saving {
   readonly #tree: ActorTree;
   readonly #places = new Map<InternalActor, SaveLocation>();
   readonly #encoder: StorageEncoder;
-  #initialFields: Record<string, readonly string[]> | undefined;
-  #inputReads: Record<string, readonly string[]> | undefined;
+  #outlines: Record<string, readonly string[]> | undefined;
 
   constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[], options?: EncoderOptions) {
     this.#name = name;
@@ -99,14 +97,16 @@ class Saving {
     }
   }
 
-  record(machineVersion: number): ActorRecord {
+  record(versions: Versions): ActorRecord {
+    const { version: machineVersion = 1 } = versions;
     const { root, unnamed, fired, positions } = this.#tree;
     const timers = this.#tree.timers
       .filter(({ target }) => this.#places.has(target))
       .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
-    if (this.#initialFields) Object.assign(record, { initialFields: this.#initialFields });
-    if (this.#inputReads) Object.assign(record, { inputReads: this.#inputReads });
+    const shape = currentShapeOf(versions);
+    if (shape) Object.assign(record, { shape: shape.id });
+    else if (this.#outlines) Object.assign(record, { outlines: this.#outlines });
     if (fired) Object.assign(record, { fired });
     if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
     const traits = this.#encoder.traitsOf(record);
@@ -129,10 +129,8 @@ class Saving {
     this.#places.set(actor, place);
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
-    const { names: fields, reads } = initialContextOfActor(actor, snapshot);
-    if (reads.length > 0) this.#inputReads = { ...this.#inputReads, [logicKey]: reads };
-    if (fields.length > 0 || typeof snapshot.machine.config.context === 'function')
-      this.#initialFields = { ...this.#initialFields, [logicKey]: fields };
+    const listed = declarationOf(snapshot.machine)?.listed;
+    if (listed?.length) this.#outlines = { ...this.#outlines, [logicKey]: listed };
     for (const key of Object.keys(snapshot.children))
       if (snapshot.children[key]) this.#addChild(place, key, snapshot.children[key]);
   }
@@ -191,7 +189,6 @@ class Saving {
   #machine(snapshot: AnyMachineSnapshot, place: SaveLocation, prefix: string): SnapshotRecord {
     const { status, value, _nodes: nodes } = snapshot;
     checkActiveStates(this.#name, snapshot, `${prefix}value`, this.#options);
-    if (status === 'done') checkPassed(snapshot.machine, { context: snapshot.context }, snapshot.output);
     const output = this.#encoder.value(snapshot.output, `${prefix}output`);
     const error = this.#encoder.value(snapshot.error, `${prefix}error`);
     const context = this.#encoder.value(snapshot.context, `${prefix}context`);

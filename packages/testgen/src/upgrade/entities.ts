@@ -6,6 +6,7 @@ import {
   type ActorHost,
   type ActorRecord,
   changesValues,
+  checkShape,
   checkVersions,
   conversionsOfEvent,
   type Migration,
@@ -14,16 +15,15 @@ import {
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
-import type { PayloadOptions } from '../payloads/options.ts';
 import { asRecord } from '../values/as-record.ts';
 import { judgeStep } from './judge.ts';
-import { type Release, reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
+import { NEEDS_WAKE, needsWake } from './missing-timers.ts';
+import { type Release, reasonOfFailure, releaseBefore, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
-import { checkInputIsKnown } from './unknown-input.ts';
 import { UnmatchedNames } from './unmatched.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
-export interface EntityUpgradeOptions extends Versions, Pick<PayloadOptions, 'inputs'> {
+export interface EntityUpgradeOptions extends Versions {
   /** The result of `entities`, usually with `host: false`. It is only read. */
   readonly entities: { readonly name: string; get(id: string): unknown };
   /** The version of the old machine. Default: the one before `version`. */
@@ -122,22 +122,21 @@ export class EntityCheck {
   readonly #storedNames = new Set<string>();
   readonly #releases: readonly [Release, Release];
   readonly #restore: ReturnType<typeof restorerOf>;
+  readonly #isOfRows: boolean;
   #withHistory = 0;
   #same = 0;
 
+  /** `rowHost` restores the app's own rows, for which no scan starts the work that they have gained. */
   constructor(
     before: AnyStateMachine,
     after: AnyStateMachine,
     options: Omit<EntityUpgradeOptions, 'entities'>,
-    host?: ActorHost,
+    rowHost?: ActorHost,
   ) {
-    const { version = 1, from = Math.max(1, version - 1), migrate = {} } = options;
-    const earlier = Object.fromEntries(Object.entries(migrate).filter(([key]) => Number(key) < from));
-    this.#releases = [
-      { machine: before, version: from, migrate: earlier },
-      { machine: after, version, migrate },
-    ];
-    this.#restore = restorerOf(this.#releases[0], after, options, host);
+    const { version = 1, migrate = {}, shapes } = options;
+    this.#releases = [releaseBefore(before, options), { machine: after, version, migrate, shapes }];
+    this.#restore = restorerOf(this.#releases[0], after, options, rowHost);
+    this.#isOfRows = rowHost !== undefined;
   }
 
   async check(entity: StoredEntity, signal: AbortSignal | undefined): Promise<void> {
@@ -148,7 +147,9 @@ export class EntityCheck {
       for (const id of childIdsOf(record.snapshot)) this.#storedNames.add(id);
       const { restored, unconverted, dropped, missingTimers } = this.#restore(record, entity.dropped);
       this.#unmatched.note(restored);
-      for (const each of started(restored).restored.added) this.#added.add(each);
+      const step = started(restored);
+      for (const each of restored.added) this.#added.add(each);
+      if (this.#isOfRows && needsWake(record, step)) this.#found.missingTimers.add(NEEDS_WAKE, entity.id);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
       for (const each of dropped) this.#found.dropped.add(redactValue(each), entity.id);
       for (const each of [...missingTimers, ...restored.unstarted]) this.#found.missingTimers.add(each, entity.id);
@@ -268,6 +269,7 @@ export async function checkEntityUpgrade(
   options: EntityUpgradeOptions,
 ): Promise<EntityUpgradeReport> {
   checkVersions(options);
+  checkShape(after, options, false);
   const { entities, signal, onProgress } = options;
   const read = asRecord(entities)[STORED_ENTITIES] as
     | (() => AsyncIterable<StoredEntity | StoredSender | StoredMessage>)
@@ -293,7 +295,5 @@ export async function checkEntityUpgrade(
       'UPGRADE_UNCHECKED',
       `The store has no entities "${entities.name}"; check the name and the store.`,
     );
-  check.unlessFailed(`entities "${entities.name}"`, report);
-  checkInputIsKnown(after, options);
-  return report;
+  return check.unlessFailed(`entities "${entities.name}"`, report);
 }

@@ -75,3 +75,21 @@ export function missingTimersOf(
   }
   return [...new Set(missing)];
 }
+
+export const NEEDS_WAKE = 'it has gained work that starts only with its next call; call wake once for each such row';
+
+/**
+ * Whether a sleeping row of `synod/stored` has work that its stored `wakeAt` does not know: its restore takes a
+ * transition, starts an invoke, or sets a timer that is due before all stored ones.
+ */
+export function needsWake(record: ActorRecord, start: { restored: RestoreResult; hasStepped: boolean }): boolean {
+  const { actor, added } = start.restored;
+  const firstOf = (timers: readonly { readonly dueAt: number }[]) => Math.min(...timers.map(({ dueAt }) => dueAt));
+  // A row of plain XState has no `wakeAt` yet.
+  if (record.plain || record.snapshot.status !== 'active') return false;
+  return (
+    start.hasStepped ||
+    added.some((each) => each.startsWith('the invoke ')) ||
+    firstOf(actor.timers) < firstOf(record.timers)
+  );
+}

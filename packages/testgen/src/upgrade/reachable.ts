@@ -1,4 +1,5 @@
 import { unlessThrown, withPatchedGlobals } from '@synod/statechart/internal';
+import { ArgumentSchemas } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { type RunNode, StateSearch } from '../explore/search.ts';
 import { keyWithoutPayload, possibleStimuli } from '../explore/stimuli.ts';
@@ -9,7 +10,6 @@ import type { Stimulus } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
 import { withEventOrder } from '../world/subject.ts';
 import { tolerantSubjectOf, unlessRefused } from './generated.ts';
-import type { NewContexts } from './new-contexts.ts';
 
 /** Maximum values to try per event or actor result. */
 const VALUES = 4;
@@ -41,11 +41,7 @@ function hasValue(step: Stimulus): boolean {
  * Yields a machine's reachable snapshots. New combinations of states come first, so that a growing context cannot
  * exhaust `maxSnapshots` early.
  */
-export function* reachable(
-  machine: AnyStateMachine,
-  options: PayloadOptions,
-  contexts: NewContexts,
-): Generator<Reached> {
+export function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
   const payloads = createPayloads(machine, payloadOptionsOf(options));
   const subject = withEventOrder(tolerantSubjectOf(machine), payloads);
   const search = new StateSearch<Reached>();
@@ -59,12 +55,13 @@ export function* reachable(
     const world = unlessRefused(take);
     if (world) search.reach(world.key, { world, isGenerated, parent, step }, costOf);
   };
-  // The lack of an input is generated too, if the context would take its fields.
-  const generatesInputs =
-    !Array.isArray(options.inputs) && (contexts.isOpenAt('') || payloads.inputs.some((each) => each !== undefined));
-  for (const input of [...payloads.inputs, ...(options.inputs ? [] : contexts.fullInputs)])
-    for (const parsed of unlessThrown(() => [contexts.inputFor(input)]) ?? [])
-      add(() => subject.start(parsed), generatesInputs);
+  // The lack of an input is generated too, if the function `context` takes an argument.
+  const { context } = machine.config;
+  const takesInput = (typeof context === 'function' && context.length > 0) || payloads.inputs.some(Boolean);
+  const schemas = ArgumentSchemas.of(machine, { code: 'PAYLOAD_REFUSED' });
+  for (const input of payloads.inputs)
+    for (const parsed of unlessThrown(() => [schemas ? schemas.parseInput('the machine', input) : input]) ?? [])
+      add(() => subject.start(parsed), takesInput && !Array.isArray(options.inputs));
   for (const reached of search.nodes()) {
     yield reached;
     withPatchedGlobals(() => {

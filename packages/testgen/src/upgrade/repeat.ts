@@ -59,13 +59,13 @@ const restore = ({ machine, ...versions }: Release, record: ActorRecord, host = 
 export function migrated(release: Release, record: ActorRecord, variant: number): ActorRecord | undefined {
   return unlessThrown(() => {
     const [{ restored, stopped }] = inEnvironment(variant, () => restore(release, record));
-    return saveActor(release.machine.id, restored.actor, release.version, stopped);
+    return saveActor(release.machine.id, restored.actor, release, stopped);
   });
 }
 
 /** Takes a recorded step without its effects. Returns undefined if the actor before it does not restore. */
 export function repeatStep(release: Release, given: StepToRepeat, variant: number): RepeatedStep | undefined {
-  const { machine, version } = release;
+  const { machine } = release;
   const { before } = given;
   const seen: InspectionEvent[] = [];
   const host = { ...IDLE_HOST, inspect: (event: InspectionEvent) => void seen.push(event) };
@@ -80,7 +80,7 @@ export function repeatStep(release: Release, given: StepToRepeat, variant: numbe
       const actor = restored?.actor ?? new HostedActor(machine, machine.id, { input: step.input }, host);
       const taken = restored && before ? deliverAll(restored, before, step) : actor.start();
       if (taken.failure) throw taken.failure.error;
-      return { actor: saveActor(machine.id, actor, version, taken.stopped), ...outcomeOf(taken) };
+      return { actor: saveActor(machine.id, actor, release, taken.stopped), ...outcomeOf(taken) };
     } catch (error) {
       return { actor: undefined, outcome: 'failed' as const, detail: describeError(error) };
     }

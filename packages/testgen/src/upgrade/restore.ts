@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import { describeError, isMachine, unlessThrown } from '@synod/statechart/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
@@ -21,15 +21,8 @@ import {
   UnconvertedError,
   type Versions,
 } from '@synod/statechart/internal/host';
-import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import type { PayloadOptions } from '../payloads/options.ts';
-import { memoizeWeak } from '../values/memoize.ts';
-import { FieldIndex } from './field-paths.ts';
-import { lackingFieldsOf } from './lacking-fields.ts';
-import { leftFieldsOf } from './left-fields.ts';
+import type { AnyStateMachine } from 'xstate';
 import { missingTimersOf } from './missing-timers.ts';
-import { NewContexts } from './new-contexts.ts';
-import { reachedChangesOf } from './reached-fields.ts';
 
 export type Restored = RestoreResult;
 
@@ -54,8 +47,6 @@ const LACKS_SOMETHING = /entered the state is not stored|has no logic|is unknown
 
 interface CheckedRestore {
   readonly restored: Restored;
-  /** The paths of the fields in its contexts. */
-  readonly paths: ReadonlySet<string>;
   readonly unconverted: readonly string[];
   readonly dropped: readonly string[];
   readonly missingTimers: readonly string[];
@@ -63,40 +54,17 @@ interface CheckedRestore {
 
 /**
  * Returns a function that restores a record of the `old` release in a machine. It throws if the result cannot be
- * stored, lacks a field, or would lose a value or a delayed event.
+ * stored, or would lose a value or a delayed event.
  */
 export function restorerOf(
   old: Release,
   machine: AnyStateMachine,
-  options: Versions & PayloadOptions,
+  options: Versions,
   host = IDLE_HOST,
 ): (record: ActorRecord, dropped?: readonly DroppedFields[]) => CheckedRestore {
-  const fieldsOf = memoizeWeak(
-    (each: AnyStateMachine) => new NewContexts(each, options, each !== machine && each !== old.machine),
-  );
-  const changes = reachedChangesOf(old.machine, machine, options, fieldsOf);
-  /** Throws if a restored machine or child machine lacks a field that a new one has. Describes the optional ones. */
-  const checkFields = (snapshot: AnyMachineSnapshot, before: unknown, what: string, paths: Set<string>): string[] => {
-    if (!snapshot.machine) return [];
-    const own = fieldsOf(snapshot.machine);
-    const former = isMachine(before) ? before : undefined;
-    const index = new FieldIndex([snapshot.context], own.declared);
-    for (const path of index.paths) paths.add(path);
-    return [
-      ...lackingFieldsOf(what, index, own, former && fieldsOf(former)),
-      ...Object.values<AnyActorRef>(snapshot.children).flatMap((child) =>
-        checkFields(
-          child.getSnapshot(),
-          former?.implementations.actors[`${child.src}`],
-          `the context of its actor ${child.src}`,
-          paths,
-        ),
-      ),
-    ];
-  };
   const restoreInOld = (record: ActorRecord, version = old.version) =>
     unlessThrown(() => restoreActor(machine.id, old.machine, record, { ...old, version }, host));
-  /** The old machine's schema has the same doubts about a draft. A restore asks it only for a higher version. */
+  /** The old machine's schema may have the same doubts. A restore asks it only for a higher version. */
   const newSchemaDoubts = (record: ActorRecord, { schemaDoubts }: Restored) =>
     schemaDoubts.filter((each) => !restoreInOld(record, options.version)?.schemaDoubts.includes(each));
   const checkValues = (record: ActorRecord, { actor }: Restored): void => {
@@ -113,20 +81,14 @@ export function restorerOf(
   };
   return (record, dropped) => {
     const restored = restoreActor(machine.id, machine, record, options, host, dropped);
-    saveActor(machine.id, restored.actor, options.version);
-    const left = leftFieldsOf(record, restored, old.machine, fieldsOf, changes);
-    const paths = new Set<string>();
-    const optional = checkFields(restored.actor.snapshot, old.machine, 'its context', paths);
+    saveActor(machine.id, restored.actor, options);
     checkValues(record, restored);
     checkEvents(record, restored);
     const { undeclared = [], remaining = [], unrecovered = [] } = restored.contexts ?? {};
     return {
       restored,
-      paths,
       unconverted: [
         ...unconvertedValues(restored),
-        ...left,
-        ...optional,
         ...remaining.map(describeRemaining),
         ...restored.timerDoubts,
         ...newSchemaDoubts(record, restored),
@@ -191,10 +153,20 @@ function addedNaNFields(before: object, after: object): readonly string[] {
 }
 
 /** Starts a restored actor. Throws the error with which it fails. */
-export function started(restored: Restored): Pick<StepTransaction, 'stopped'> & { readonly restored: Restored } {
+export function started(
+  restored: Restored,
+): Pick<StepTransaction, 'stopped'> & { restored: Restored; hasStepped: boolean } {
+  const { snapshot } = restored.actor;
   const { failure, stopped } = restored.start();
   if (failure) throw failure.error;
-  return { restored, stopped };
+  return { restored, stopped, hasStepped: restored.actor.snapshot !== snapshot };
+}
+
+/** The release before an upgrade. It has the migrations and the shapes up to its version. */
+export function releaseBefore(machine: AnyStateMachine, options: Versions & { readonly from?: number }): Release {
+  const { version = 1, from = Math.max(1, version - 1), migrate = {}, shapes } = options;
+  const earlier = Object.entries(migrate).filter(([key]) => Number(key) < from);
+  return { machine, version: from, migrate: Object.fromEntries(earlier), shapes: shapes?.[from] && shapes };
 }
 
 export const reasonOfFailure = (error: unknown): string =>

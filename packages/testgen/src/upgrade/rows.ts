@@ -1,11 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
-import { type ActorRecord, checkVersions, fromRow } from '@synod/statechart/internal/host';
+import { type ActorRecord, checkShape, checkVersions, fromRow } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { IDLE_HOST } from './restore.ts';
 import type { StoredEntity } from './stored.ts';
-import { checkInputIsKnown } from './unknown-input.ts';
 
 /** A row of the app, with the fields that `load` of `synod/stored` returns. One without a snapshot is skipped. */
 interface UpgradeRow {
@@ -77,6 +76,7 @@ export async function checkRowUpgrade(
   options: RowUpgradeOptions,
 ): Promise<RowUpgradeReport> {
   checkVersions(options);
+  checkShape(after, options, false);
   const { rows, signal, version = 1, plainVersion = 1 } = options;
   if (!(Symbol.iterator in Object(rows) || Symbol.asyncIterator in Object(rows)))
     throw uncheckedError('The option "rows" is invalid; pass an array or an async iterable of { id, snapshot }.');
@@ -90,7 +90,5 @@ export async function checkRowUpgrade(
   }
   const { entities, withHistory, senders, steps, different, unchecked, ...findings } = check.report;
   if (entities === 0) throw uncheckedError('The option "rows" has no snapshot; check the query.');
-  const report = check.unlessFailed(`rows of "${before.id}"`, { rows: entities, ...findings });
-  checkInputIsKnown(after, options);
-  return report;
+  return check.unlessFailed(`rows of "${before.id}"`, { rows: entities, ...findings });
 }

@@ -10,6 +10,7 @@ import {
 import {
   type ActorRecord,
   type ActorTree,
+  checkShape,
   checkVersions,
   type Migration,
   saveActor,
@@ -25,17 +26,14 @@ import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
-import { readOnlyBy } from './input-reads.ts';
-import { NewContexts } from './new-contexts.ts';
 import { reachable } from './reachable.ts';
-import { restorerOf, upgradeFailed } from './restore.ts';
+import { releaseBefore, restorerOf, upgradeFailed } from './restore.ts';
 import { checkRowUpgrade, type RowUpgradeOptions, type RowUpgradeReport } from './rows.ts';
-import { checkInputIsKnown, checkNotBothSpread } from './unknown-input.ts';
 import { UnmatchedNames } from './unmatched.ts';
 
 /**
- * Options of `checkUpgrade`. `version` and `migrate` are as for `spawn`. The payload options supply values for
- * exploring the old machine.
+ * Options of `checkUpgrade`. `version`, `migrate` and `shapes` are as for `spawn`. The payload options supply
+ * values for exploring the old machine.
  */
 export interface UpgradeOptions extends Versions, PayloadOptions {
   /** The version of the old machine. Default: the one before `version`. */
@@ -71,11 +69,13 @@ export interface UpgradeReport {
   readonly unchecked: readonly string[];
 }
 
+const VERSION_OPTIONS = 'from version migrate shapes uncheckedShape';
+
 /**
  * Restores each stored entity in the new machine, and repeats its recorded steps there.
  * It runs no effect, and writes nothing.
  * @throws SynodError `UPGRADE_FAILED` if an unfinished entity would not restore, with the report in `details.report`;
- * `UPGRADE_UNCHECKED` if there are no entities, or for an unknown input; `MIGRATION_INVALID`.
+ * `UPGRADE_UNCHECKED` if there are no entities; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(
   before: AnyStateMachine,
@@ -85,7 +85,7 @@ export function checkUpgrade(
 /**
  * Restores each of the app's rows in the new machine, as `synod/stored` would. It runs no effect.
  * @throws SynodError `UPGRADE_FAILED` if an unfinished row would not restore, with the report in `details.report`;
- * `UPGRADE_UNCHECKED` if no row has a snapshot, or for an unknown input; `MIGRATION_INVALID`.
+ * `UPGRADE_UNCHECKED` if no row has a snapshot; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(
   before: AnyStateMachine,
@@ -95,7 +95,7 @@ export function checkUpgrade(
 /**
  * Explores the old machine, and restores each snapshot in the new one as `spawn` would. No promise or callback runs.
  * @throws SynodError `UPGRADE_FAILED` with each kind of mismatch and the steps that lead to it; `UPGRADE_UNCHECKED`
- * for states that the search did not reach, or an unknown input; `MIGRATION_INVALID`.
+ * for states that the search did not reach; `MIGRATION_INVALID`.
  */
 export function checkUpgrade(before: AnyStateMachine, after: AnyStateMachine, options?: UpgradeOptions): UpgradeReport;
 export function checkUpgrade(
@@ -106,36 +106,36 @@ export function checkUpgrade(
   checkSupported(before, 'The old machine');
   checkSupported(after, 'The new machine');
   if (typeof options === 'object' && 'entities' in options) {
-    checkOptions('checkUpgrade', options, 'entities from version migrate inputs onProgress signal');
+    checkOptions('checkUpgrade', options, `${VERSION_OPTIONS} entities onProgress signal`);
     return checkEntityUpgrade(before, after, options);
   }
   if (typeof options === 'object' && 'rows' in options) {
-    checkOptions('checkUpgrade', options, 'rows plainVersion from version migrate inputs signal');
+    checkOptions('checkUpgrade', options, `${VERSION_OPTIONS} rows plainVersion signal`);
     return checkRowUpgrade(before, after, options);
   }
-  checkOptions('checkUpgrade', options, `${PAYLOAD_OPTIONS} from version migrate maxSnapshots unreachable`);
+  checkOptions('checkUpgrade', options, `${PAYLOAD_OPTIONS} ${VERSION_OPTIONS} maxSnapshots unreachable`);
   return checkReachable(before, after, options);
 }
 
 function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options: UpgradeOptions): UpgradeReport {
   checkVersions(options);
-  const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
+  checkShape(after, options, false);
+  const { maxSnapshots = 1_000, unreachable = [] } = options;
   const states = new Set<string>();
   const added = new Set<string>();
   const missingTimers = new Set<string>();
   const childIds = new Set<string>();
   const unconverted = new Set<string>();
   const dropped = new Set<string>();
-  const old = { machine: before, version: from };
+  const old = releaseBefore(before, options);
   const next = { ...options, machine: after };
-  const contexts = new NewContexts(before, options);
-  const failures = new Failures(contexts, next);
+  const failures = new Failures(next);
   const names = new UnmatchedNames();
   const machines = new Map([['', before]]);
   const restore = restorerOf(old, after, options);
   let snapshots = 0;
   let isComplete = true;
-  for (const reached of reachable(before, options, contexts)) {
+  for (const reached of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
     if (!isComplete) break;
     snapshots++;
@@ -149,20 +149,19 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
     }
     let record: ActorRecord | undefined;
     try {
-      record = saveActor(before.id, treeOf(open), from);
+      record = saveActor(before.id, treeOf(open), old);
       const result = restore(record);
       for (const each of result.restored.added) added.add(each);
       for (const each of result.unconverted) unconverted.add(each);
       for (const each of result.dropped) dropped.add(each);
       for (const each of result.missingTimers) missingTimers.add(each);
       names.note(result.restored);
-      for (const each of result.paths) failures.restoredPaths.add(each);
     } catch (error) {
       const way = () => (reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start');
       failures.add(error, record, reached.isGenerated, way);
     }
   }
-  const migration = options.migrate?.[from] ?? {};
+  const migration = options.migrate?.[old.version ?? 1] ?? {};
   const { certain, unchecked } = failures.result;
   certain.push(...unknownStates(before, migration), ...unknownNames(before, migration, (name) => childIds.has(name)));
   if (certain.length > 0) throw upgradeFailed(`actors of "${before.id}"`, { failures: [...new Set(certain)] });
@@ -175,9 +174,6 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
       { details: { unreached } },
     );
-  checkNotBothSpread(contexts, after, options);
-  checkInputIsKnown(after, options);
-  if (unchecked.length + readOnlyBy(before, after).length > 0) checkInputIsKnown(before, options);
   const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
   return {
     snapshots,
@@ -217,7 +213,7 @@ function treeOf({ actors, timers }: ActorTreeState): ActorTree {
       dueAt: dueMs,
       isReplaced: !current,
     })),
-    snapshotOf: (actor: PureActorRef) => actors.get(actor)?.snapshot ?? { ...actor.getSnapshot(), status: 'stopped' },
+    snapshotOf: (actor: PureActorRef) => actors.get(actor)?.snapshot ?? { status: 'stopped' },
   };
   return tree as unknown as ActorTree;
 }

@@ -23,9 +23,9 @@ export class EntityCell extends DrivenCell {
 
   constructor(row: RowView, input: unknown, driver: CellDriver, held: HeldTimers | undefined) {
     const { host, id } = row;
-    const { system, internals, name, machine, version, migrate } = host.context;
+    const { system, internals, name, machine, version, migrate, shapes } = host.context;
     const at = address(entityActorName(name, idOfRow(id)), system.node);
-    super(internals, at, machine, { input, version, migrate, driver });
+    super(internals, at, machine, { input, version, migrate, shapes, driver });
     this.dropsFinishedChildren = host.context.finishedChildren === 'drop';
     this.#row = row;
     this.#context = host.context;

@@ -19,10 +19,8 @@ type Keywords = Readonly<Record<string, unknown>>;
 /**
  * Converts a JSON Schema to an arbitrary.
  * Keywords that it cannot satisfy by construction, such as `not`, are enforced by later validation.
- * With `onlyKey`, the values have no made-up keys: a record has at most that one.
  */
-export const jsonSchemaArbitrary = (schema: JsonSchema, onlyKey?: string): Arbitrary =>
-  new Generator(schema, onlyKey).of(schema, 0);
+export const jsonSchemaArbitrary = (schema: JsonSchema): Arbitrary => new Generator(schema).of(schema, 0);
 
 /** A custom keyword for types that JSON lacks: `date`, `bigint`, `map`, `set` and `undefined`. */
 export const CUSTOM_TYPE_KEYWORD = 'x-synod-type';
@@ -47,13 +45,10 @@ const list = (value: unknown): readonly JsonSchema[] | undefined => (Array.isArr
 
 class Generator {
   readonly #root: JsonSchema;
-  readonly #onlyKey: string | undefined;
-  readonly #anything: Arbitrary;
+  readonly #anything = anything();
 
-  constructor(root: JsonSchema, onlyKey: string | undefined) {
+  constructor(root: JsonSchema) {
     this.#root = root;
-    this.#onlyKey = onlyKey;
-    this.#anything = onlyKey ? fc.constantFrom<unknown>('a', 1, true, null) : anything();
   }
 
   of(schema: JsonSchema | undefined, depth: number): Arbitrary {
@@ -150,8 +145,6 @@ class Generator {
     const others = schema.additionalProperties;
     if (!isObject(others) && properties.length > 0) return whole;
     if (others === false || (others === undefined && schema.propertyNames === undefined)) return whole;
-    if (this.#onlyKey && !Object(schema.propertyNames).enum)
-      return properties.length > 0 ? whole : this.#object({ properties: { [this.#onlyKey]: others } }, depth);
     const keys = isObject(schema.propertyNames) ? this.of({ type: 'string', ...schema.propertyNames }, depth) : KEY;
     const minKeys = number(schema.minProperties) ?? 0;
     const rest = fc.dictionary(keys as fc.Arbitrary<string>, this.of(others as JsonSchema, depth + 1), {

@@ -43,9 +43,9 @@ function validationIssues(schema: PayloadSchema, value: unknown, what: string): 
 }
 
 /** Returns an arbitrary built from the schema's JSON Schema, if it has one. Some of its values may fail validation. */
-export function schemaArbitrary(schema: PayloadSchema, onlyKey?: string): fc.Arbitrary<unknown> | undefined {
+export function schemaArbitrary(schema: PayloadSchema): fc.Arbitrary<unknown> | undefined {
   const json = jsonSchemaOf(schema);
-  return json === undefined ? undefined : jsonSchemaArbitrary(json, onlyKey);
+  return json === undefined ? undefined : jsonSchemaArbitrary(json);
 }
 
 /** Returns the values that a schema lists as constants or in enumerations. */
@@ -58,7 +58,7 @@ export function literalsOfSchema(schema: PayloadSchema): readonly unknown[] {
 }
 
 /** Returns the JSON Schema of a schema's input, or undefined if the library cannot provide it. */
-function jsonSchemaOf(schema: PayloadSchema): JsonSchema | undefined {
+export function jsonSchemaOf(schema: PayloadSchema): JsonSchema | undefined {
   const standard = schema['~standard'];
   const { jsonSchema } = standard as Partial<StandardJSONSchemaV1.Props>;
   const options = { target: 'draft-2020-12', ...(standard.vendor === 'zod' && { libraryOptions: ZOD }) };
