@@ -5,6 +5,7 @@ import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { Plugin, ViteDevServer } from 'vite';
 import { isDevelopment } from './client.ts';
+import { followShapes } from './update-shapes.ts';
 
 /** Vite drops its own list when a config has one, so the plugin repeats it. */
 const DENIED_BY_VITE = ['.env', '.env.*', '*.{crt,pem,key,p12,pfx,cer,der}', '.npmrc', '.yarnrc.yml', '**/.git/**'];
@@ -18,11 +19,15 @@ const isOfStorage = (path: string, stats?: Stats): boolean =>
 /** The servers whose last load of an app has failed. */
 const failed = new WeakSet<ViteDevServer>();
 
+/** For each server, a function that waits until the app's modules of versions are up to date. */
+const shapesOf = new WeakMap<ViteDevServer, () => Promise<void>>();
+
 /**
  * Vite keeps a module's error until its file changes, although the cause may lie elsewhere.
  * Only the failed modules run again, because the others may have opened pools or ports.
  */
 async function loadModule(server: ViteDevServer, file: string) {
+  await shapesOf.get(server)?.();
   if (failed.delete(server)) {
     const { moduleGraph } = server;
     const modules = [...moduleGraph.idToModuleMap.values()].filter(({ ssrError }) => ssrError);
@@ -48,8 +53,8 @@ async function loadApp(server: ViteDevServer, file: string): Promise<(request: R
 /**
  * A Vite plugin that runs an app's server inside the dev server. `path` names a module, relative to Vite's root. Its
  * export `app` or its default export answers each request whose URL begins with `prefix`, by default `/api/`.
- * The module loads at the start and after each edit, so timers do not wait for a request. The plugin does nothing in
- * builds and under Vitest.
+ * The module loads at the start and after each edit, so timers do not wait for a request. Before that, the plugin
+ * records each change of a machine's shape that asks nothing. It does nothing in builds and under Vitest.
  */
 export function serveApp(path: string, options: { readonly prefix?: string } = {}): { readonly name: string } {
   checkNodeOptions('serveApp', options, 'prefix');
@@ -74,6 +79,7 @@ export function serveApp(path: string, options: { readonly prefix?: string } = {
     async configureServer(server) {
       const file = resolve(server.config.root, path);
       if (!existsSync(file)) throw new SynodError('MODULE_NOT_FOUND', `serveApp cannot find the module ${file}.`);
+      shapesOf.set(server, followShapes(server));
       const { getRequestListener } = await import('@hono/node-server');
       const answer = async ({ url, method, headers, body, signal }: Request, env: object) => {
         // The adapter's request is an imitation, which Node's `fetch` and `new Request` refuse.

@@ -16,6 +16,7 @@ const RUNNING_MODULES = [
   'validate',
   'inspect',
   'worker',
+  'shape',
 ];
 
 /** Whether these arguments run a protocol's simulation, and not another kind of cluster. */
@@ -44,6 +45,7 @@ const LOADED_ALONE = new Map<string | undefined, () => Promise<(program: Command
   ['check', async () => (await import('./commands/check.ts')).addCheckCommand],
   ['sim', async () => (await import('./commands/sim.ts')).addSimCommand],
   ['generate', async () => (await import('./commands/generate.ts')).addGenerateCommand],
+  ['shape', async () => (await import('./commands/shape.ts')).addShapeCommand],
   ['property', async () => (await import('./commands/property.ts')).addPropertyCommand],
 ]);
 

@@ -24,6 +24,7 @@ export const OVERVIEW = {
     validate: 'check that a log or a recorded trace follows the machines',
   },
   'Store your machines in an app:': {
+    shape: "record a stored machine's states and types, and draft the migration after a change",
     entities: "operate your app's stored machines: list, show, resume, migrate, export, import",
   },
   'Write and study distributed protocols (the commands above also take a protocol):': {

@@ -33,6 +33,7 @@ const PAGES: Readonly<Record<string, string>> = {
   replay: book('replay'),
   request: book('play'),
   run: book('run-protocol'),
+  shape: book('migrations'),
   sim: book('models'),
   status: book('kv'),
   stop: book('kv'),

@@ -19,6 +19,7 @@ import { addRecoverCommand } from './commands/recover.ts';
 import { addReplayCommand } from './commands/replay.ts';
 import { addRequestCommand } from './commands/request.ts';
 import { addRunCommand } from './commands/run.ts';
+import { addShapeCommand } from './commands/shape.ts';
 import { addSimCommand } from './commands/sim.ts';
 import { addTortureCommand } from './commands/torture.ts';
 import { addValidateCommand } from './commands/validate.ts';
@@ -48,6 +49,7 @@ export function createProgram(): Command {
   addMutateCommand(program);
   addValidateCommand(program);
   addExperimentCommand(program);
+  addShapeCommand(program);
   addEntitiesCommand(program);
   addCopyCommand(program);
   addRecoverCommand(program);

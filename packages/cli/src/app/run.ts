@@ -13,6 +13,7 @@ import {
 } from '@synod/workbench/check/app';
 import { loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
+import { checkShapesOf } from '../shape/check.ts';
 import { VERDICT_EXIT } from '../verdict.ts';
 import type { Check } from './cases/write.ts';
 import { diagnosticsOf, printReport } from './diagnostics.ts';
@@ -34,6 +35,7 @@ export async function runAppCheck(
   if (flags.from !== undefined && !flags.writeCases)
     throw usageError('--from fills a file of cases; add --write-cases.');
   let source = await loadAppSource(module, flags);
+  if (command === 'check') await checkShapesOf(module);
   for (const note of loadingNotesOf(source)) output.remark(forTerminal(note));
   const { save: wanted = true } = flags;
   const save = wanted === true ? `synod-${command}-${fileNameOf(source)}.json` : wanted;

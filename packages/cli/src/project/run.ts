@@ -11,6 +11,7 @@ import type { AppCommandOptions } from '@synod/workbench/check/app';
 import { CheckProcess, type MachineOutcome } from '@synod/workbench/check/process';
 import { INTERRUPTED } from '@synod/workbench/process/task-process';
 import { printReport } from '../app/diagnostics.ts';
+import { checkShapesBelow } from '../shape/check.ts';
 import { VERDICT_EXIT } from '../verdict.ts';
 import {
   describeProject,
@@ -26,6 +27,7 @@ const MAX_PROCESSES = 4;
 
 /** Runs `synod check` on the machines below a folder. Returns the exit code. */
 export async function runProjectCheck(folder: string, flags: AppCommandOptions, output: Output): Promise<number> {
+  await checkShapesBelow(folder);
   // The first process starts while this one finds the machines. What is compiled for that serves their checks too.
   const first = new CheckProcess();
   remoteCompiler.compile = compileForOthers;

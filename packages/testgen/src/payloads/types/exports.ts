@@ -101,7 +101,7 @@ function namedTypes(compiler: Compiler, checker: Checker, file: string, wanted: 
  * Returns the type of the named machine, or of the first exported machine.
  * It may be the result of a factory, or the logic of an actor.
  */
-function machineType(checker: Checker, types: readonly Type[]): Type | undefined {
+export function machineType(checker: Checker, types: readonly Type[]): Type | undefined {
   const isAny = (type: Type) => isMachine(type) || isOfXState6(checker, type);
   return (
     types.find(isAny) ??
@@ -130,6 +130,18 @@ function isMachine(type: Type): boolean {
   return (parts || []).some(isMachine);
 }
 
+/** Returns a function that finds a type argument of `StateMachine<TContext, TEvent, …>` by its name. */
+export function typeArgumentsOf(checker: Checker, machine: Type): ((name: string) => Type | undefined) | undefined {
+  // `provide` returns the base type, with the type arguments of a generic interface filled in.
+  const type = isMachineClass(machine)
+    ? machine
+    : checker.getTypeOfPropertyOfType(machine, 'provide')?.getCallSignatures()[0]?.getReturnType();
+  if (!type?.isTypeReference()) return undefined;
+  const values = checker.getTypeArguments(type);
+  const parameters = type.getTarget().getTypeParameters();
+  return (name) => values[parameters.findIndex((each) => each.getSymbol()?.name === name)];
+}
+
 const isOfXState6 = (checker: Checker, type: Type): boolean =>
   ['initialTransition', 'resolveState'].every((name) => checker.getTypeOfPropertyOfType(type, name));
 
@@ -143,15 +155,10 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
     return shape && constrainsValues(shape) ? shape : undefined;
   };
 
-  /** Reads the type arguments of `StateMachine<TContext, TEvent, …>`. */
   function readMachine(given: Type, isChild = false): void {
-    // `provide` returns the base type, with the type arguments of a generic interface filled in.
-    const type = isMachineClass(given) ? given : property(given, 'provide')?.getCallSignatures()[0]?.getReturnType();
-    if (seen.has(given.id) || !type?.isTypeReference()) return;
+    const of = !seen.has(given.id) && typeArgumentsOf(checker, given);
+    if (!of) return;
     seen.add(given.id);
-    const values = checker.getTypeArguments(type);
-    const parameters = type.getTarget().getTypeParameters();
-    const of = (name: string) => values[parameters.findIndex((each) => each.getSymbol()?.name === name)];
     const input = !isChild && usefulShapeOf(of('TInput'), 'input');
     if (input) found.input = input;
     for (const event of membersOf(of('TEvent'))) readEvent(event);

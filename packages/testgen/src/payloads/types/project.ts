@@ -27,25 +27,25 @@ export class TypeScriptPrograms {
     this.#expected = expected;
   }
 
-  /** Returns a program with a module, its imports, and those files of its project that declare global types. */
-  of(file: string): Program {
+  /** Returns a program with a module and `more`, their imports, and the project's files that declare global types. */
+  of(file: string, more: readonly string[] = []): Program {
     const config = this.#configs.of(file);
     const options = this.#optionsFor(file, config);
     const ambient = (config?.fileNames ?? []).filter(
       (name) => /\.d\.[cm]?ts$/.test(name) || (/\.[cm]?tsx?$/.test(name) && this.#mayDeclareGlobals(name)),
     );
-    const own = this.#program([...ambient, file], options, config);
+    const own = this.#program([...ambient, file, ...more], options, config);
     const group = this.#expected.filter((each) => this.#configs.of(each) === config);
-    if (!group.includes(file)) return own;
+    if (!group.includes(file) || more.length > 0) return own;
     const shared = this.#program([...ambient, ...group], options, config);
     return this.#canReplace(shared, own) ? shared : own;
   }
 
-  /** Returns a program with all files of a module's project. Any of them may import a package with global types. */
-  ofProject(file: string): Program {
+  /** Returns a program with all files of a module's project, and `more`. Any may import a package with global types. */
+  ofProject(file: string, more: readonly string[] = []): Program {
     const config = this.#configs.of(file);
     const options = this.#optionsFor(file, config);
-    return this.#program([...(config?.fileNames ?? []), file], { types: ['*'], ...options }, config);
+    return this.#program([...(config?.fileNames ?? []), file, ...more], { types: ['*'], ...options }, config);
   }
 
   close(): void {
