@@ -55,7 +55,7 @@ export class FieldSample {
         }
   }
 
-  /** Steps and `migrateAll` renew rows, also on other instances. Each call goes on where the last one has failed. */
+  /** Steps, `FieldScan` and `migrateAll` renew rows on any instance. Each call goes on where the last one failed. */
   async #checkAllRows(name: string): Promise<void> {
     for await (const page of pagesOfRows(this.#rows.stored, {}, this.#changed.get(name), LOAD_PAGE)) {
       const differences = await this.#differencesIn(page);
@@ -84,7 +84,7 @@ export class FieldSample {
     const { name, version } = this.#settings;
     return new SynodError(
       'ENTITY_QUERY_INCOMPLETE',
-      `No query can use the field ${JSON.stringify(field)}, because the option fields now gives another value than ${entityLabel(name, idOfRow(rowId))} has stored. Pass version: ${version + 1}, or call migrateAll(). A field must depend only on the entity.`,
+      `No query can use the field ${JSON.stringify(field)}, because the option fields now gives another value than ${entityLabel(name, idOfRow(rowId))} has stored. The hosts renew the stored fields in the background, once they all have this function. To avoid the wait, pass version: ${version + 1}, or call migrateAll(). A field must depend only on the entity.`,
     );
   }
 }

@@ -6,7 +6,10 @@ import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 /** The pause between two pages. A look thus works for a fifth of the time. */
 const PACE = { factor: 4, minMs: 1, maxMs: 5_000 };
 
-/** One look for stranded entities. It reads rows in the background, and leaves most of the time to requests. */
+/** The pause before a look is repeated. */
+export const LOOK_PACE = { factor: 100, minMs: 300_000 };
+
+/** One look for stranded entities or outdated fields. It reads rows, and leaves most of the time to requests. */
 export class PacedLook {
   readonly isOutdated: () => boolean;
   readonly #clock: Clock;

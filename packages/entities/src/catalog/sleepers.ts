@@ -1,12 +1,13 @@
 import { leafPathsOf } from '@synod/statechart/internal/host';
 import type { EntitySummary } from '../contract/store.ts';
-import { withoutClients } from '../hosts/members.ts';
+import { haveOneChart } from '../hosts/members.ts';
 import type { EntityHost } from '../owner/context.ts';
 import { withGainedTimers } from '../row/gained.ts';
 import { type EntityState, isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
 import { silentView } from '../row/view.ts';
 import { chartOf } from '../settings/chart.ts';
 import { idOfRow } from '../values/ids.ts';
+import type { FieldPass } from './field-scan.ts';
 import type { KindRows } from './kind-rows.ts';
 import { loadLastScan } from './last-scan.ts';
 import type { PacedLook } from './paced-look.ts';
@@ -61,33 +62,40 @@ function judge({ context }: EntityHost, found: Sleepers, rowId: string, state: E
  * Loads each unfinished row, unless the last scan has cleared it. While another chart runs, either
  * may be the one that stays, so the scan then only counts the rows of earlier versions.
  */
-export async function findSleepers(host: EntityHost, { map, stored }: KindRows, look: PacedLook): Promise<Sleepers> {
+export async function findSleepers(
+  host: EntityHost,
+  { map, stored }: KindRows,
+  look: PacedLook,
+  fields: FieldPass | undefined,
+): Promise<Sleepers> {
   const { context } = host;
   const { name, version, table, peers } = context;
   const found = noSleepers();
   const chart = chartOf(context);
-  // An app's own store may keep only the versions.
-  const isAlone = withoutClients(context.ownership()).members.every(
-    (member) => member.version === version && (member.chart ?? chart) === chart,
-  );
+  const isAlone = haveOneChart(context.ownership(), version, chart);
   if (!isAlone && version === 1) return found;
   const newest = isAlone ? version : version - 1;
   // The census counts the rows whose columns show that they do not fit.
   const mayWait = (row: EntitySummary) =>
     row.status !== 'done' && (row.details?.version ?? 0) <= newest && map.fateOf(row).doubt !== 'unfit';
   const last = await loadLastScan(host, chart);
+  const needsLoad = (row: EntitySummary) => mayWait(row) && !last.hasCleared(row);
+  if (fields) fields.isCheckedByLook = needsLoad;
 
   async function visit({ id }: EntitySummary): Promise<void> {
-    const gainsTimers = judge(host, found, id, stateIfReadable(await table.load(id)));
+    const row = await table.load(id);
+    const state = stateIfReadable(row);
+    const gainsTimers = judge(host, found, id, state);
     if (gainsTimers && isAlone && !look.isOutdated())
       await peers.get(name)?.request(idOfRow(id), { type: 'read', storesWakeTime: true });
+    await fields?.check(row, state);
   }
 
   let listed = 0;
   let loads = 0;
   const updatedAfter = table.keepsDetails ? last.changedAfter : undefined;
   for await (const page of look.pages(stored, { updatedAfter }, requestPageOf(context))) {
-    const rows = page.filter((row) => mayWait(row) && !last.hasCleared(row));
+    const rows = page.filter(needsLoad);
     listed += page.length;
     loads += rows.length;
     await Promise.all(rows.map(visit));

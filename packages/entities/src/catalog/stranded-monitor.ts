@@ -5,8 +5,9 @@ import type { EntityTable } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import type { EntityHost, OwnerContext } from '../owner/context.ts';
 import { pauseAfter } from '../shared/pace.ts';
+import { FieldScan } from './field-scan.ts';
 import type { KindRows } from './kind-rows.ts';
-import { PacedLook } from './paced-look.ts';
+import { LOOK_PACE, PacedLook } from './paced-look.ts';
 import { totalOf } from './rows.ts';
 import { type Sleepers, waitingIn } from './sleepers.ts';
 import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from './stranded.ts';
@@ -14,9 +15,6 @@ import { isRolledBack, recordStranded, tokenSumOf } from './stranded-record.ts';
 
 /** The hosts' versions and charts must stay the same for this many milliseconds, so that a restart raises no alarm. */
 const SETTLE_MS = 30_000;
-
-/** The pause between two looks while anything is stranded. */
-const PACE = { factor: 100, minMs: 300_000 };
 
 /** A line names this many states. */
 const MAX_STATES = 5;
@@ -48,12 +46,14 @@ function complaintsOf(name: string, found: Stranded): string[] {
 /**
  * Reports what no host can run, or what waits for `migrateAll`. The owner of shard 0 does so for the whole kind. It
  * looks after each change of the hosts' charts, and repeats that only while anything is or may become stranded.
+ * With the option `fields`, it also looks when `FieldScan` asks for that.
  */
 export class StrandedMonitor {
   readonly #host: EntityHost;
   readonly #context: OwnerContext;
   readonly #rows: KindRows;
   readonly #opened: EntityTable;
+  readonly #fields: FieldScan;
   #found = nothingStranded();
   #versions = '';
   /** The time of day at which `#versions` or `#isReporter` last changed. */
@@ -72,6 +72,7 @@ export class StrandedMonitor {
     this.#context = host.context;
     this.#rows = rows;
     this.#opened = opened;
+    this.#fields = new FieldScan(host, rows.stored, () => this.lookSoon());
   }
 
   get counts(): Readonly<Record<'stranded' | 'strandedMessages' | 'awaitingMigration', number>> {
@@ -92,6 +93,7 @@ export class StrandedMonitor {
     // The recorded count of a rollback holds only until a shard moves.
     const hasMoved = this.#restingTokens !== undefined && this.#restingTokens !== tokenSumOf(table);
     if (hasMoved && isRolledBack(table, this.#context.version)) this.lookSoon();
+    this.#fields.follow(table);
     if (isReporter === this.#isReporter && versions === this.#versions) return;
     this.#changedAt = this.#context.wallTime();
     this.#isReporter = isReporter;
@@ -116,6 +118,7 @@ export class StrandedMonitor {
 
   close(): void {
     this.#isClosed = true;
+    this.#fields.close();
     this.#found = nothingStranded();
     this.lookSoon();
   }
@@ -133,8 +136,10 @@ export class StrandedMonitor {
     const look = new PacedLook(clock, isOutdated);
     const table = this.#context.ownership();
     try {
-      const found = this.#isReporter ? await findStranded(this.#host, this.#rows, look) : nothingStranded();
+      const pass = this.#isReporter ? this.#fields.begin(table) : undefined;
+      const found = this.#isReporter ? await findStranded(this.#host, this.#rows, look, pass) : nothingStranded();
       if (isOutdated()) return;
+      if (pass) void this.#fields.finish(pass);
       const isAny = this.#announce(found);
       if (isAny || this.#hasStored) await this.#store(isAny ? found : undefined);
       if (this.#isReporter && !isOutdated()) await recordStranded(this.#host, found, table, this.#changedAt);
@@ -147,7 +152,7 @@ export class StrandedMonitor {
       // A host that has lost its lease has logged the outage.
       if (!isOutdated() && this.#host.serves(0)) this.#context.warn('ENTITY_STORE_UNAVAILABLE', text);
     }
-    if (!isOutdated()) this.#schedule(pauseAfter(look.workedMs, PACE));
+    if (!isOutdated()) this.#schedule(pauseAfter(look.workedMs, LOOK_PACE));
   }
 
   /** Logs what has changed. Returns whether anything is stranded. */

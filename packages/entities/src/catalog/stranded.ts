@@ -6,6 +6,7 @@ import type { EntityHost, EntityPeer, OwnerContext } from '../owner/context.ts';
 import { currentMessage } from '../row/message-versions.ts';
 import { type OutboxMessage, stateIfReadable, versionOf } from '../row/state.ts';
 import { loadOutbox } from '../row/waiting.ts';
+import type { FieldPass } from './field-scan.ts';
 import type { KindRows } from './kind-rows.ts';
 import type { PacedLook } from './paced-look.ts';
 import { LOAD_PAGE } from './rows.ts';
@@ -45,7 +46,13 @@ export function runningVersionOf(table: OwnershipTable, otherwise: number): numb
   return members.length > 0 ? Math.max(...members.map(({ version }) => version)) : otherwise;
 }
 
-async function findEntities(found: Stranded, host: EntityHost, rows: KindRows, look: PacedLook): Promise<void> {
+async function findEntities(
+  found: Stranded,
+  host: EntityHost,
+  rows: KindRows,
+  look: PacedLook,
+  fields: FieldPass | undefined,
+): Promise<void> {
   const { context } = host;
   const { census, map, stored } = rows;
   const { version, table } = context;
@@ -53,7 +60,7 @@ async function findEntities(found: Stranded, host: EntityHost, rows: KindRows, l
   const running = runningVersionOf(ownership, version);
   const isRolledBack = ownership.shards.some((shard) => shard.version > running);
   // A newer host has other migrations.
-  if (version === running) found.sleepers = await findSleepers(host, rows, look);
+  if (version === running) found.sleepers = await findSleepers(host, rows, look, fields);
   const judgesFit = version > 1 && version === running;
   if (!isRolledBack && !judgesFit) return;
   const add = (storedBy: number, count: number, isDone = false) => {
@@ -111,9 +118,14 @@ export async function isAheadOfReceivers({ peers }: OwnerContext): Promise<boole
   return false;
 }
 
-export async function findStranded(host: EntityHost, rows: KindRows, look: PacedLook): Promise<Stranded> {
+export async function findStranded(
+  host: EntityHost,
+  rows: KindRows,
+  look: PacedLook,
+  fields: FieldPass | undefined,
+): Promise<Stranded> {
   const found = nothingStranded();
-  await findEntities(found, host, rows, look);
+  await findEntities(found, host, rows, look, fields);
   await findMessages(found, host.context);
   return found;
 }

@@ -21,6 +21,10 @@ export const withoutClients = ({ members, shards }: OwnershipTable): OwnershipTa
   shards,
 });
 
+/** Whether all hosts have this version and chart. An app's own store may keep only the versions. */
+export const haveOneChart = (table: OwnershipTable, version: number, chart: string): boolean =>
+  withoutClients(table).members.every((member) => member.version === version && (member.chart ?? chart) === chart);
+
 /** The highest version among the members that take shards, or 0. */
 export const newestStayingVersion = ({ members }: OwnershipTable): number =>
   members.reduce((newest, { version, isLeaving }) => (isLeaving ? newest : Math.max(newest, version)), 0);

@@ -101,6 +101,8 @@ const operationSchema = v.variant('type', [
     /** Whether the owner stores the migrated entity, or only the time at which its gained timers wake it. */
     isMigration: v.exactOptional(v.boolean()),
     storesWakeTime: v.exactOptional(v.boolean()),
+    /** Whether the owner only stores the row's fields again, if its option `fields` gives other ones. */
+    renewsFields: v.exactOptional(v.boolean()),
     /** Tells the owner of shard 0 that entities may have ceased to be stranded. */
     recountsStranded: v.exactOptional(v.boolean()),
   }),

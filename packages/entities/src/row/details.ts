@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { type ActorRecord, migratedStatePath, traitsByKey, type Versions } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
@@ -14,7 +14,7 @@ import { marksOf } from './marks.ts';
 import { hasGap, newSecretNames } from './recording.ts';
 import { wakeColumnOf } from './retention.ts';
 import { type EntityDraft, type EntityState, stateIfReadable, statePathsOf, versionOf } from './state.ts';
-import { viewOf } from './view.ts';
+import { type EntityView, isOutdated, silentView, viewOf } from './view.ts';
 
 // The columns for queries, and the times from which they are made.
 
@@ -77,6 +77,24 @@ export function computedFieldsOf(
 /** The unchecked result of the option `fields` for a copy of a record. */
 export function callFields({ fields }: EntitySettings, { snapshot: { value, context }, traits }: ActorRecord): unknown {
   return fields?.(decodeStored({ value, context }, traitsByKey(traits)?.get('snapshot')) as never);
+}
+
+/**
+ * Whether the option `fields` gives other values than a row of this version has stored. It logs nothing. A row keeps
+ * its values if it does not fit the machine, or if the option fails for it.
+ */
+export function hasOutdatedFields(
+  settings: EntitySettings,
+  rowId: string,
+  { actor: stored, dropped }: EntityState,
+  details: EntityDetails | undefined,
+): boolean {
+  if (!settings.fields || !details || !stored || versionOf(stored) !== settings.version) return false;
+  const { actor, mismatch }: EntityView = isOutdated(settings, stored)
+    ? silentView(settings, idOfRow(rowId), stored, dropped)
+    : { actor: stored };
+  const fields = mismatch === undefined && unlessThrown(() => storedFieldsOf(callFields(settings, actor), () => {}));
+  return !!fields && !isDeepStrictEqual(fields, details.fields);
 }
 
 /** The names of fields may be data. */

@@ -48,7 +48,7 @@ export function hasFormerFields(settings: EntitySettings, actor: ActorRecord): b
   return shape ? actor.shape !== shape.id : listsOtherFields(actor, '', settings.machine);
 }
 
-function isOutdated(settings: EntitySettings, actor: ActorRecord): boolean {
+export function isOutdated(settings: EntitySettings, actor: ActorRecord): boolean {
   const { machine, version } = settings;
   if (versionOf(actor) !== version) return versionOf(actor) < version;
   if (actor.gained || hasFormerFields(settings, actor)) return true;

@@ -1,6 +1,6 @@
 import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
 import type { EntityOperation } from '../../requests/requests.ts';
-import { isStale } from '../../row/details.ts';
+import { hasOutdatedFields, isStale } from '../../row/details.ts';
 import { withDropped } from '../../row/dropped.ts';
 import { withGainedTimers } from '../../row/gained.ts';
 import { newSecretNames } from '../../row/recording.ts';
@@ -64,6 +64,11 @@ export function storeWakeTime({ row, canRun }: LoadedEntity): void {
   const view = silentView(row.host.context, idOfRow(row.id), stored, dropped);
   const actor = view.mismatch === undefined && !view.startsWork && withGainedTimers(stored, view);
   if (actor) row.note({ actor });
+}
+
+/** Stores the row again if its fields are outdated. Each write computes them. */
+export function renewFields({ row }: LoadedEntity): void {
+  if (hasOutdatedFields(row.host.context, row.id, row.state, row.details)) row.note({});
 }
 
 /** The view of an entity for `migrateAll`. One of the current version may have gained work too. */

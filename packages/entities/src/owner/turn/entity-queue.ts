@@ -160,8 +160,8 @@ export class EntityQueue {
 
   becameIdle(afterLoad: QueuedWork | undefined): void {
     if (!this.#driver.takesWork) return this.#driver.send({ type: 'QueueEmpty' });
-    const { isMigration, storesWakeTime } = afterLoad?.request?.operation ?? {};
-    const isUnwanted = this.row.state.actor ? isMigration || storesWakeTime : this.row.unsent === 0;
+    const { isMigration, storesWakeTime, renewsFields } = afterLoad?.request?.operation ?? {};
+    const isUnwanted = this.row.state.actor ? isMigration || storesWakeTime || renewsFields : this.row.unsent === 0;
     if (isUnwanted && this.isIdleUntil(0)) this.close();
     else this.#closeIfUnused();
   }

@@ -14,7 +14,7 @@ import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
-import { migrateEntity, resumeEntity, storeWakeTime } from '../start/versions.ts';
+import { migrateEntity, renewFields, resumeEntity, storeWakeTime } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import { isReserved, reservationForRefusal, reusedKeyError } from '../step/used-keys.ts';
@@ -32,11 +32,12 @@ type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
 export function performRequest(entity: LoadedEntity, work: QueuedWork, request: NumberedRequest): Performed {
   const { row } = entity;
   const { receipt, isAlone } = work;
-  const { type, event, sender, isMigration, storesWakeTime, recountsStranded } = request.operation;
+  const { type, event, sender, isMigration, storesWakeTime, renewsFields, recountsStranded } = request.operation;
   if (type === 'read' || type === 'watch') {
     if (recountsStranded) row.host.context.peers.get(row.host.context.name)?.recountStranded();
     entity.checkUsable();
     if (storesWakeTime) storeWakeTime(entity);
+    if (renewsFields) renewFields(entity);
     return isMigration ? migrateEntity(entity, request.operation) : undefined;
   }
   if (work.isOutdated) throw new SynodError('ENTITY_STORE_REWOUND', "The store may have lost the sender's step.");

@@ -50,8 +50,8 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   };
   await Promise.all(turn.map(lookUp));
   const isForMessage = turn.some(isRepeatedMessage);
-  const { type, isMigration } = turn[0]?.request?.operation ?? {};
-  if (!type || type === 'delete' || entity.driver.isClosed) return undefined;
+  const { type, isMigration, renewsFields } = turn[0]?.request?.operation ?? {};
+  if (!type || type === 'delete' || renewsFields || entity.driver.isClosed) return undefined;
   if (entity.machine.isRunning && !isForMessage) return undefined;
   if (entity.awaitsNewerOwner) return 'its shard is moving to a newer version.';
   // A plain read agrees with the lists. A request to resume also stores the migration, and records its caller.
