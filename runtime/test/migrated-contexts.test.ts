@@ -243,10 +243,9 @@ describe('the schema of a context', () => {
   const form = v.object({ mail: filled, phone: v.optional(filled) });
 
   it.each<[string, object, Convert | undefined, unknown]>([
-    ['is a draft', { mail: '' }, undefined, form],
+    ['has held a refused value before', { mail: '' }, undefined, form],
     ['lacks a field', {}, undefined, form],
-    ['is a draft that gains an empty field', { mail: '' }, (old) => ({ ...old, phone: '' }), form],
-    ['is a nested draft', { a: { mail: '' } }, ({ a }) => ({ a: { ...a, phone: '1' } }), v.object({ a: form })],
+    ['has held a nested one', { a: { mail: '' } }, ({ a }) => ({ a: { ...a, phone: '1' } }), v.object({ a: form })],
     ['fails as a whole', { mail: '' }, (old) => ({ ...old, tip: 0 }), v.custom(() => false)],
     ['makes it throw', { mail: '' }, undefined, v.custom(throws)],
     ['has an asynchronous one', {}, undefined, v.objectAsync({})],
@@ -256,35 +255,16 @@ describe('the schema of a context', () => {
     expect([actor.getSnapshot().context, codes()]).toEqual([context?.(before) ?? before, ['MACHINE_CHANGED']]);
   });
 
-  it('refuses a draft in which a migration spoils a stored value', async () => {
+  it('refuses a value that a migration spoils, beside one that it keeps', async () => {
     const { deploy } = await stored(holding({ mail: '', phone: '1' }));
     const context: Convert = (old) => ({ ...old, phone: 1 });
     await expect(deploy([{ context }], withSchema(form))).rejects.toThrow('context.phone');
   });
 
-  it('takes no context for a draft that lacks a field which each new one gets from its input', async () => {
-    const { deploy } = await stored(holding({}));
-    const schema = v.object({ cents: v.number() });
-    const making = (context: unknown) => holding({}, { context }, { schemas: { input: schema, context: schema } });
-    await expect(
-      deploy(
-        [{}],
-        making(({ input }: { input: object }) => ({ ...input })),
-      ),
-    ).rejects.toThrow('refuses context.cents');
-    const draft = await deploy(
-      [{}],
-      making(({ input }: { input: object }) => ({ offer: input })),
-    );
-    expect(draft.getSnapshot().context).toEqual({});
-  });
-
-  it('does the same for a field of an item', async () => {
-    const { deploy } = await stored(holding({ items: [{ price: 5 }] }));
-    const schema = v.object({ items: v.array(v.object({ cents: v.number() })) });
-    const context = ({ input }: { input: object }) => ({ ...input });
-    const machine = holding({}, { context }, { schemas: { input: schema, context: schema } });
-    await expect(deploy([{}], machine)).rejects.toThrow('refuses context.items.0.cents');
+  it('refuses a new value of a migration, although the context had a refused one before', async () => {
+    const { deploy } = await stored(holding({ mail: '' }));
+    const context: Convert = (old) => ({ ...old, phone: '' });
+    await expect(deploy([{ context }], withSchema(form))).rejects.toThrow(/refuses context\.phone\. /);
   });
 
   it('takes an item that a step has left unfinished', async () => {
@@ -302,7 +282,7 @@ describe('the schema of a context', () => {
     expect(actor.getSnapshot().context).toEqual({ mail: '(erased)' });
   });
 
-  it('takes an initial value for a draft, also from a migration', async () => {
+  it('takes a refused initial value, also from a migration', async () => {
     const { deploy } = await stored(holding({ address: '' }));
     const machine = holding({}, { context: { mail: '' } }, { schemas: { context: form } });
     const actor = await deploy([{ context: ({ address }) => ({ mail: address }) }], machine);

@@ -6,10 +6,10 @@ import { verdictLine } from './verdict.ts';
 
 /**
  * Handles an error that has ended the check of a machine, and returns the exit code. Status 1 means "violated", so an
- * error keeps it only if the app would have that error too. Any other is a gap.
+ * error keeps it only if the app would have that error too. Any other is a gap, except for an outdated shape.
  */
 export function endWithGap(error: unknown, output: Output): number {
-  if (!isSynodError(error) || exitCode(error) !== EXIT.failed) throw error;
+  if (!isSynodError(error) || exitCode(error) !== EXIT.failed || error.code.startsWith('SHAPE_')) throw error;
   const isOfMachine = MACHINE_ERRORS.test(error.code) || error.code === 'ASSERTION_BROKEN';
   if (isOfMachine && !missingGlobalOf(error)) throw error;
   output.error(withUserCause(error));

@@ -134,6 +134,7 @@ class App {
 
   constructor(machine: AnyStateMachine, reordersKeys: boolean) {
     this.stored = storedMachine({
+      uncheckedShape: true,
       machine,
       now: () => this.now,
       onError: (error) => this.errors.push(error),

@@ -40,7 +40,8 @@ export class Table {
   open(machine: AnyStateMachine, options: Partial<StoredMachineOptions<AnyStateMachine, number>> = {}) {
     const { load, save } = this;
     const onError = (error: unknown) => void this.errors.push(error);
-    return storedMachineIn(new Process(), { machine, load, save, onError, now: () => this.now, ...options });
+    const common = { machine, load, save, onError, now: () => this.now, uncheckedShape: true };
+    return storedMachineIn(new Process(), { ...common, ...options });
   }
 
   /** Writes a row as an app without Synod does. It continues the row, if there is one. */

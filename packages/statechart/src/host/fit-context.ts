@@ -33,8 +33,9 @@ interface ContextRoute {
   readonly isRecorded: boolean;
   /** Whether the record has the id of its version's shape, so that it needs no check there. */
   readonly isChecked: boolean;
-  /** Whether plain XState has stored it in the current version. Its JSON omits a field that is undefined. */
+  /** Whether plain XState has stored it. Its JSON omits a field that is undefined. */
   readonly isPlain: boolean;
+  readonly isMigrated: boolean;
   /** The fields of the machine that has stored it, for the outline of the first declared version. */
   formerFields(current: Outline): FormerFields | undefined;
 }
@@ -72,7 +73,8 @@ export function fitContext(
     migrations,
     isRecorded: shapes !== undefined,
     isChecked: fitting.hasOwnShape === true,
-    isPlain: isPlain && !fitting.isMigrated,
+    isPlain,
+    isMigrated: fitting.isMigrated,
     // The record of another shape has passed a check, but the app may since have recorded its shapes anew.
     formerFields: (fields) =>
       record.shape && shapes ? requiredFieldsOf(fields) : formerFieldsOf(record, logicKey, fields),
@@ -125,16 +127,17 @@ class ContextFitter {
   }
 
   #fit(index: number, given: Fields, own: DeclaredFields): Fields {
-    const { from, declared, migrations, isRecorded, isChecked, isPlain } = this.#route;
+    const { from, declared, migrations, isRecorded, isChecked } = this.#route;
     const drops = migrations.slice(this.#last ?? 0, index).flatMap((each) => each.drops ?? []);
     const lost = this.#before?.declared.filter((path) => isLacking(given, path) && !isDropped(path, drops)) ?? [];
     if (lost.length > 0)
       throw new Error(
         `"context" of a migration drops ${lost.join(', ')}; return the whole context, or name that in "drops"`,
       );
-    const lacking = Object.keys(own.defaults).filter((path) => isLacking(given, path));
-    const context = lacking.reduce((each, path) => withField(each, path, this.#defaultOf(own, path)), given);
-    if (!isPlain || isRecorded) this.added.push(...lacking);
+    const whole = this.#route.isPlain && this.#last === undefined ? this.#withOmitted(given, own) : given;
+    const lacking = Object.keys(own.defaults).filter((path) => isLacking(whole, path));
+    const context = lacking.reduce((each, path) => withField(each, path, copyOfInitial(own.defaults[path])), whole);
+    this.added.push(...lacking);
     if (index === 0 && isChecked) return context;
 
     const earlier = declared[this.#last ?? -1];
@@ -153,11 +156,13 @@ class ContextFitter {
     throw new UnconvertedError(`${CONTEXT_MISFIT} ${misfit}; ${advice}`);
   }
 
-  /** A field that plain XState has omitted stays undefined, unless a shape says that it has a value. */
-  #defaultOf({ fields, defaults }: DeclaredFields, path: string): unknown {
-    const { isPlain, isRecorded } = this.#route;
-    const isOmitted = isPlain && (!isRecorded || fields[path] === 'optional');
-    return isOmitted ? undefined : copyOfInitial(defaults[path]);
+  /** Gives back the undefined fields that the JSON of plain XState has omitted, as far as they may be undefined. */
+  #withOmitted(context: Fields, { fields, defaults }: DeclaredFields): Fields {
+    const { isRecorded, isMigrated } = this.#route;
+    const mayBeUndefined = (name: string) =>
+      isRecorded ? fields[name] === 'any' || (fields[name] === 'optional' && name in defaults) : !isMigrated;
+    const omitted = Object.keys(fields).filter(mayBeUndefined);
+    return { ...Object.fromEntries(omitted.map((name) => [name, undefined])), ...context };
   }
 
   /** Describes a new top-level field that would get its default, although it may be another one under a new name. */

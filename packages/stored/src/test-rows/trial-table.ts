@@ -73,6 +73,8 @@ export class TrialTable {
     const { machine, input } = this.options;
     const stored = storedMachine<typeof machine, unknown, unknown>({
       machine,
+      // Nothing restores this snapshot.
+      uncheckedShape: true,
       load: () => undefined,
       save: (_id, change) => changes.push(change) > 0,
     });

@@ -79,7 +79,8 @@ export class TypeWriter {
   write(type: StoredType): string {
     const known = this.#names.get(type);
     if (known || !mayGetName(type) || (this.#uses.get(type) ?? 0) < 2) return known ?? this.definitionOf(type);
-    const own = 'name' in type && type.name && isIdentifier(type.name) ? type.name.replace(/V\d+$/, '') : 'Shared';
+    const own =
+      'name' in type && type.name && /^[A-Za-z]\w*$/.test(type.name) ? type.name.replace(/V\d+$/, '') : 'Shared';
     let name = own + this.#suffix;
     for (let count = 2; this.#taken.has(name); count++) name = `${own}${count}${this.#suffix}`;
     this.#taken.add(name);

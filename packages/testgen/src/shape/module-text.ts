@@ -33,10 +33,12 @@ export interface ModuleSubject {
 export const sectionLineOf = (version: number): string => `// Version ${version}`;
 export const FOOTER_LINE = '// The current version';
 
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 8);
+
 const aliasOf = (name: string, text: string, { isJavaScript }: ModuleSubject): string =>
   isJavaScript ? `/** @typedef {${inComment(text)}} ${name} */` : `export type ${name} = ${text};`;
 
-const constantOf = (name: string, type: string, value: string, subject: ModuleSubject, modifier = ''): string =>
+export const constantOf = (name: string, type: string, value: string, subject: ModuleSubject, modifier = ''): string =>
   subject.isJavaScript
     ? `/** @type {${inComment(type)}} */\n${modifier}const ${name} = ${value};`
     : `${modifier}const ${name}: ${type} = ${value};`;
@@ -133,11 +135,7 @@ export function sectionOf(
     return [name, isKept ? new SourceCode(`shape${former}.${name}`) : value];
   });
   const types = aliases.map(([name, text]) => aliasOf(name, text, subject)).join('\n');
-  // The id changes with each change, so that the changes of two branches conflict.
-  const id = createHash('sha256')
-    .update(`${suffix} ${types} ${canonical(data)}`)
-    .digest('hex')
-    .slice(0, 8);
+  const id = hashOf(`${suffix} ${types} ${canonical(data)}`);
   return `${sectionLineOf(version)}\n\n${types}\n\nconst shape${suffix} = ${sourceOf({ id, ...Object.fromEntries(values) })};\n`;
 }
 
@@ -160,11 +158,15 @@ export function migrationOf(
   return `// From version ${version - 1} to ${version}\n\n${code}\n`;
 }
 
-/** `states` is the type of the machine's state values. Without it, the app's type check does not compare the types. */
+/**
+ * `section` is that of the last version. `states` is the type of the machine's state values; without it, the app's type
+ * check does not compare the types.
+ */
 export function footerOf(
   first: number,
   version: number,
   hasEarlier: boolean,
+  section: string,
   states: StoredType | undefined,
   subject: ModuleSubject,
 ): string {
@@ -175,7 +177,7 @@ export function footerOf(
   ];
   const shapes = braced(all.map((each) => `${each}: shapeV${each}`));
   const parts = [
-    FOOTER_LINE,
+    `${FOOTER_LINE}\n// This line differs for each change (${hashOf(section)}), so that the changes of two branches conflict.`,
     constantOf('migrate', 'Record<number, Migration>', braced(migrate), subject),
     `export const versions = ${braced([`version: ${version}`, `shapes: ${shapes}`, 'migrate'])};`,
   ];

@@ -90,17 +90,12 @@ export class VersionsModule {
     const line = part === 'footer' ? FOOTER_LINE : sectionLineOf(this.version);
     const start = this.#text.lastIndexOf(`\n${line}\n`);
     if (start < 0) throw damagedError(this.#name, `it lacks the line "${line}"; put that back`);
-    const own = new RegExp(`^(shapeV${this.version}|migrate|versions|isCurrent)$`);
+    const own = new RegExp(`^(\\w+V${this.version}|migrate|versions|States|isCurrent)$`);
     const offset = this.#source.text.lastIndexOf(`\n${line}`);
     // A rewrite would lose the app's own code.
     const foreign = this.#source.statements.find((each) => {
-      const name = syntax.isVariableStatement(each) ? each.declarationList.declarations[0]?.name.getText() : undefined;
-      return (
-        each.getStart() > offset &&
-        !own.test(name ?? '') &&
-        each.kind !== syntax.SyntaxKind.TypeAliasDeclaration &&
-        !/^(\/\*\*|@)/.test(each.getText())
-      );
+      const declaration = syntax.isVariableStatement(each) ? each.declarationList.declarations[0] : each;
+      return each.getStart() > offset && !own.test(Object(declaration).name?.text ?? '');
     });
     if (foreign)
       throw damagedError(

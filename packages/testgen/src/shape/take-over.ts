@@ -4,7 +4,9 @@ import { stringLiteral } from '@synod/protocol/internal/values';
 import type { Node } from 'typescript/ast';
 import * as syntax from 'typescript/ast';
 import { readSourceFiles } from '../load/project/source-files.ts';
+import { braced, commented } from './code.ts';
 import { calleeOf, visitBelow } from './expressions.ts';
+import { constantOf, type ModuleSubject } from './module-text.ts';
 import { type MachineReader, unreadableError } from './read-machine.ts';
 
 // An app that has stored data may pass `version` and `migrate` by hand. Its first module of versions must go on from
@@ -14,6 +16,7 @@ export interface HandWritten {
   readonly version: number;
   /** Where the options stand, such as `src/app.ts:12`. */
   readonly place: string;
+  readonly hasMigrations: boolean;
   /** Code that declares `earlierMigrations`, with all that it needs. */
   readonly code: string | undefined;
 }
@@ -43,6 +46,7 @@ export function findHandWritten(
   exported: Node | undefined,
   sources: readonly Node[],
   target: string,
+  subject: ModuleSubject,
 ): HandWritten | undefined {
   const { expressions } = reader;
   const definitionOf = (node: Node) => reader.definitionOf(node)?.call ?? expressions.resultOf(node);
@@ -73,14 +77,24 @@ export function findHandWritten(
   const [highest] = found.sort((a, b) => b.version - a.version || Number(!!b.migrate) - Number(!!a.migrate));
   if (!highest) return undefined;
   const { version, place, migrate } = highest;
-  return { version, place, code: migrate && copyOf(reader, expressions.follow(migrate), target) };
+  // The versions after the last migration needed no entry. They do once a later migration follows.
+  const keys = migrate ? expressions.fieldsOf(migrate) : { fields: new Map(), isOpen: false };
+  const last = keys && !keys.isOpen ? Math.max(0, ...[...keys.fields.keys()].map(Number)) : version;
+  const empty = Array.from({ length: Math.max(0, version - 1 - last) }, (_, at) => `${last + 1 + at}: {}`);
+  const own = migrate && expressions.follow(migrate);
+  const value = own && empty.length === 0 ? own.getText() : braced([...(own ? [`...${own.getText()}`] : []), ...empty]);
+  const declaration = constantOf('earlierMigrations', 'Record<number, Migration>', value, subject);
+  const parts = [
+    ...(own ? usesOf(reader, own, target, subject) : []),
+    commented('The migrations from before the first shape', declaration),
+  ];
+  return { version, place, hasMigrations: !!migrate, code: version > 1 ? `${parts.join('\n\n')}\n` : undefined };
 }
 
-/** Declares `earlierMigrations` as a copy of `migrate`, after the declarations and imports of its file that it uses. */
-function copyOf(reader: MachineReader, migrate: Node, target: string): string {
+/** Copies of the imports and the declarations of its file that `migrate` uses. */
+function usesOf(reader: MachineReader, migrate: Node, target: string, { isJavaScript }: ModuleSubject): string[] {
   const source = migrate.getSourceFile();
-  const isJavaScript = (file: string) => /\.[cm]?jsx?$/.test(file);
-  if (isJavaScript(target) && !isJavaScript(source.fileName))
+  if (isJavaScript && !/\.[cm]?jsx?$/.test(source.fileName))
     throw unreadableError(
       `The migrations at ${placeOf(migrate)} are TypeScript, and the machine is JavaScript; move them into the machine's module, and export them there as "versions".`,
     );
@@ -109,16 +123,7 @@ function copyOf(reader: MachineReader, migrate: Node, target: string): string {
     .map((each) => each.getText().replace(/^export /, ''));
   // The header imports this type.
   const lines = [...imports].filter((line) => !/\{ Migration \}/.test(line));
-  const declaration = isJavaScript(target)
-    ? '/** @type {Record<number, Migration>} */\nconst earlierMigrations'
-    : 'const earlierMigrations: Record<number, Migration>';
-  const parts = [
-    lines.join('\n'),
-    '// The migrations from before the first shape',
-    ...statements,
-    `${declaration} = ${migrate.getText()};`,
-  ];
-  return `${parts.filter(Boolean).join('\n\n')}\n`;
+  return [lines.join('\n'), ...statements].filter(Boolean);
 }
 
 const contains = (outer: Node, inner: Node): boolean => outer.pos <= inner.pos && inner.end <= outer.end;

@@ -132,15 +132,15 @@ export class ShapeUpdater {
     const files = filesWithVersions(loaded.file);
     const { program, reader, node, version: machine, states, versions } = this.#read(loaded, files);
     const sources = files.flatMap((file) => program.getSourceFile(file) ?? []);
-    const found = node && findHandWritten(reader, node, loaded.isOnly ? versions : undefined, sources, path);
+    const found = node && findHandWritten(reader, node, loaded.isOnly ? versions : undefined, sources, path, subject);
     const version = found?.version ?? 1;
     const section = sectionOf({ version, machine, data: dataOf(machine, undefined, undefined) }, undefined, subject);
-    const footer = footerOf(version, version, !!found?.code, states, subject);
+    const footer = footerOf(version, version, !!found?.code, section, states, subject);
     const opaque = uncomparedFieldsOf(machine).map(stringLiteral).join(', ');
     const notes = [
       ...(found
         ? [
-            `It has taken over version ${version}${found.code ? ' and the migrations' : ''} from ${found.place}; delete them there.`,
+            `It has taken over version ${version}${found.hasMigrations ? ' and the migrations' : ''} from ${found.place}; delete them there.`,
           ]
         : []),
       ...(opaque
@@ -174,6 +174,7 @@ export class ShapeUpdater {
     const isRaised = raises || changes.raisesVersion;
     const version = last.version + Number(isRaised);
     const data = dataOf(machine, changes, isRaised ? undefined : last.data);
+    const section = sectionOf({ version, machine, data }, isRaised ? last : earlier.at(-1), subject);
     const { questions } = changes;
     const remarks = [...changes.notes, ...(changes.gainsWork ? [WAKE_NOTE] : [])];
     const parts = [
@@ -184,8 +185,8 @@ export class ShapeUpdater {
         .concat('\n'),
       questions.length > 0 && openQuestionsLineOf(basename(path)),
       isRaised && migrationOf(version, changes.migration, remarks, subject),
-      sectionOf({ version, machine, data }, isRaised ? last : earlier.at(-1), subject),
-      footerOf(module.first, version, module.hasEarlier, states, subject),
+      section,
+      footerOf(module.first, version, module.hasEarlier, section, states, subject),
     ];
     const text = parts.filter(Boolean).join('\n');
     const hasCarriageReturns = readFileSync(path, 'utf8').includes('\r\n');
