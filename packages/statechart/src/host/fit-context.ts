@@ -3,7 +3,15 @@ import { copyOfInitial } from './copy-data.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { convertsContext, type Migration } from './migration.ts';
-import { declarationOf, entriesOf, type FormerFields, formerFieldsOf, kindOf, type Outline } from './outline.ts';
+import {
+  declarationOf,
+  entriesOf,
+  type FormerFields,
+  formerFieldsOf,
+  hasOwnOutline,
+  kindOf,
+  type Outline,
+} from './outline.ts';
 import { type ActorRecord, UnconvertedError } from './record.ts';
 import type { Fields } from './storable.ts';
 
@@ -31,7 +39,7 @@ interface ContextRoute {
   readonly migrations: readonly Migration[];
   /** Whether `declared` has recorded shapes, and not an object as `context`. */
   readonly isRecorded: boolean;
-  /** Whether the record has the id of its version's shape, so that it needs no check there. */
+  /** Whether the first of `declared` has stored it, so that it needs no check there. */
   readonly isChecked: boolean;
   /** Whether plain XState has stored it. Its JSON omits a field that is undefined. */
   readonly isPlain: boolean;
@@ -72,7 +80,7 @@ export function fitContext(
     declared,
     migrations,
     isRecorded: shapes !== undefined,
-    isChecked: fitting.hasOwnShape === true,
+    isChecked: shapes ? fitting.hasOwnShape === true : hasOwnOutline(record, logicKey, machine),
     isPlain,
     isMigrated: fitting.isMigrated,
     // The record of another shape has passed a check, but the app may since have recorded its shapes anew.

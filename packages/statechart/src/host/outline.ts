@@ -94,13 +94,18 @@ const unlistedIn = (outline: Outline, prefix: string): string[] =>
     return typeof part === 'string' ? [] : unlistedIn(part, `${prefix}${name}.`);
   });
 
+/** Whether a record lists exactly the outline of the object that is the `context` of `machine`, in the same order. */
+export function hasOwnOutline(record: Listing, logicKey: string, machine: AnyStateMachine): boolean {
+  const listed = declarationOf(machine)?.listed;
+  const own = record.outlines?.[logicKey];
+  return !!own && own.length === listed?.length && own.every((each, at) => each === listed[at]);
+}
+
 /** Whether a record lists other fields than the object that is the `context` of `machine`. */
 export function listsOtherFields(record: Listing, logicKey: string, machine: AnyStateMachine): boolean {
   const declaration = declarationOf(machine);
-  if (!declaration) return false;
+  if (!declaration || hasOwnOutline(record, logicKey, machine)) return false;
   const { fields, listed } = declaration;
-  const own = record.outlines?.[logicKey];
-  if (own?.length === listed.length && own.every((each, at) => each === listed[at])) return false;
   const former = formerFieldsOf(record, logicKey, fields);
   const isKept = ([path, kind]: [string, string]) => former?.has(path) && (former.get(path) ?? kind) === kind;
   return !!former && (former.size !== listed.length || !entriesOf(fields).every(isKept));
