@@ -16,7 +16,10 @@ export type OldRelease = (typeof OLD_RELEASES)[number];
 
 export const LAST_RELEASE = OLD_RELEASES.at(-1) as OldRelease;
 
-const hasCommit = ({ commit }: OldRelease): boolean =>
+export const releaseOf = (version: OldRelease['version']) =>
+  OLD_RELEASES.find((release) => release.version === version) as OldRelease;
+
+export const hasCommit = ({ commit }: OldRelease): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT, env: { ...process.env, ...GIT } }).status ===
   0;
 

@@ -2,9 +2,15 @@ import { deadline } from '@synod/protocol';
 import { cron } from '@synod/protocol/cron';
 import * as runtime from '@synod/runtime';
 import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import { requireRefused } from '@synod/test-support/refused-release';
 import * as xstate from 'xstate';
 import { entities, exportEntities, fromSql, sendToEntity, sqlSender } from '../../src/index.ts';
-import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
+import {
+  createPostgresTransport,
+  postgresSchema,
+  postgresStore,
+  postgresTransportSchema,
+} from '../../src/stores/postgres/index.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';
 
 /** The old releases that have entities. */
@@ -20,8 +26,10 @@ export const NEW_BUILD = {
   fromSql,
   sendToEntity,
   sqlSender,
+  createPostgresTransport,
   postgresSchema,
   postgresStore,
+  postgresTransportSchema,
   replicatedStore,
 };
 
@@ -43,3 +51,14 @@ export async function loadOldBuild(release = RELEASES[0] as OldRelease): Promise
     ...(await store('replicated')),
   };
 }
+
+/** Loads the last release that cannot run beside this one, from its sources. */
+export const loadRefusedRelease = (): Build => ({
+  runtime: requireRefused('runtime/src/index.ts'),
+  xstate,
+  ...requireRefused('packages/protocol/src/index.ts'),
+  ...requireRefused('packages/protocol/src/cron.ts'),
+  ...requireRefused('packages/entities/src/index.ts'),
+  ...requireRefused('packages/entities/src/stores/postgres/index.ts'),
+  ...requireRefused('packages/entities/src/stores/replicated/index.ts'),
+});

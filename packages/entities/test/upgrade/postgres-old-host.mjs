@@ -1,17 +1,16 @@
 // A host of an earlier release on PostgreSQL, in a process of its own, so that a test can pause it.
-// Its arguments are the folder of the build, the URL of the database, and the host's lease in milliseconds.
+// Its arguments are the folder of its sources, the URL of the database, and the host's lease in milliseconds.
 // It answers each message of its parent with the outcome of one write.
 
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { Pool } from 'pg';
+import { assign, createMachine } from 'xstate';
 
-const [build, connectionString, lease] = process.argv.slice(2);
-const load = (path) => import(join(build, path));
-const { createSystem } = await load('runtime/dist/index.js');
-const { assign, createMachine } = await load('runtime/node_modules/xstate/dist/xstate.cjs.mjs');
-const { entities } = await load('packages/entities/dist/index.js');
-const { createPostgresTransport, postgresStore } = await load('packages/entities/dist/stores/postgres/index.js');
-const { Pool } = createRequire(import.meta.url)('pg');
+const [sources, connectionString, lease] = process.argv.slice(2);
+const load = (path) => import(join(sources, path));
+const { createSystem } = await load('runtime/src/index.ts');
+const { entities } = await load('packages/entities/src/index.ts');
+const { createPostgresTransport, postgresStore } = await load('packages/entities/src/stores/postgres/index.ts');
 
 const leaseMs = Number(lease);
 const pool = new Pool({ connectionString });

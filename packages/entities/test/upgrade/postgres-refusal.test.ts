@@ -3,8 +3,6 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
-import { importOld, LAST_RELEASE, NEEDS_LAST_BUILD, oldBuild } from '@synod/test-support/old-build';
 import {
   lacksPgbouncer,
   lacksPostgres,
@@ -12,24 +10,16 @@ import {
   startPgbouncer,
   startPostgres,
 } from '@synod/test-support/postgres';
+import { NEEDS_REFUSED_RELEASE, REFUSED_RELEASE, refusedSources } from '@synod/test-support/refused-release';
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as postgres from '../../src/stores/postgres/index.ts';
 import { autocommit } from '../autocommit.ts';
 import { assignment, entityWrite, MEMBER, SHARDS } from '../stores/support.ts';
-import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { type Build, loadRefusedRelease, NEW_BUILD } from './builds.ts';
 
 const LEASE_MS = 3_000;
 const SLOWLY = { timeout: 30_000 };
-
-type Release = Build & typeof postgres;
-
-const TODAY: Release = { ...NEW_BUILD, ...postgres };
-
-const loadOld = async (): Promise<Release> => ({
-  ...(await loadOldBuild(LAST_RELEASE)),
-  ...(await importOld(LAST_RELEASE, 'packages/entities/dist/stores/postgres/index.js')),
-});
 
 const machineOf = ({ xstate: { assign, createMachine } }: Build) =>
   createMachine({
@@ -37,23 +27,23 @@ const machineOf = ({ xstate: { assign, createMachine } }: Build) =>
     on: { ADD: { actions: assign({ items: ({ context, event }) => [...context.items, event.item] }) } },
   });
 
-async function startSystem(release: Release, node: string, pool?: pg.Pool) {
+async function startSystem(release: Build, node: string, pool?: pg.Pool) {
   const transport = pool && release.createPostgresTransport({ cluster: 'shop', pool, timeoutMs: LEASE_MS });
   const system = await release.runtime.createSystem({ node, log() {}, ...(transport && { transport }) });
   onTestFinished(() => system.kill());
   return system;
 }
 
-async function openNotes(release: Release, node: string, pool: pg.Pool, { host = true, hasTransport = false } = {}) {
+async function openNotes(release: Build, node: string, pool: pg.Pool, { host = true, hasTransport = false } = {}) {
   const system = await startSystem(release, node, hasTransport ? pool : undefined);
   const store = release.postgresStore(pool);
   return release.entities({ system, store, name: 'note', machine: machineOf(release), leaseMs: LEASE_MS, host });
 }
 
-/** A host of the last release with its transport through PostgreSQL, in another process. */
+/** A host of the refused release with its transport through PostgreSQL, in another process. */
 async function forkOldHost(url: string) {
-  const build = join(await oldBuild(LAST_RELEASE), '../../../..');
-  const child = fork(new URL('postgres-old-host.mjs', import.meta.url), [build, url, `${LEASE_MS}`], { execArgv: [] });
+  const args = [refusedSources(), url, `${LEASE_MS}`];
+  const child = fork(new URL('postgres-old-host.mjs', import.meta.url), args, { execArgv: [] });
   onTestFinished(async () => void (child.kill('SIGKILL') && (await once(child, 'exit'))));
   const messages: { outcome?: string; text?: string }[] = [];
   child.on('message', (message: object) => messages.push(message));
@@ -83,15 +73,15 @@ const inUseBy = (node: string) => ({
   message: expect.stringContaining(`Stop the instance "${node}"`),
 });
 
-describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LAST_BUILD, () => {
+describe.skipIf(lacksPostgres)(`${REFUSED_RELEASE.version} on the same database`, NEEDS_REFUSED_RELEASE, () => {
   it('keeps every way to migrate from doing so while it runs, and is named', async () => {
     const server = await startPostgres({ settings: { default_transaction_isolation: 'serializable' } });
     const pool = postgresPool(server.url);
     const pooled = lacksPgbouncer ? pool : postgresPool(await startPgbouncer(server));
     const old = await forkOldHost(server.url);
-    await expect(openNotes(TODAY, 'new', pool)).rejects.toMatchObject(inUseBy('old'));
-    await expect(openNotes(TODAY, 'script', pooled, { host: false })).rejects.toMatchObject(inUseBy('old'));
-    await expect(startSystem(TODAY, 'new', pooled)).rejects.toMatchObject(inUseBy('shop/old'));
+    await expect(openNotes(NEW_BUILD, 'new', pool)).rejects.toMatchObject(inUseBy('old'));
+    await expect(openNotes(NEW_BUILD, 'script', pooled, { host: false })).rejects.toMatchObject(inUseBy('old'));
+    await expect(startSystem(NEW_BUILD, 'new', pooled)).rejects.toMatchObject(inUseBy('shop/old'));
     const admin = postgresPool(server.url, { options: '-c default_transaction_isolation=read\\ committed' });
     await expect(admin.query(postgres.postgresSchema())).rejects.toThrow('Stop the instance "old"');
     await expect(admin.query(postgres.postgresTransportSchema())).rejects.toThrow('Stop the instance "shop/old"');
@@ -107,9 +97,9 @@ describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LA
     expect(await old.add('1', 'before')).toBe('stored');
     old.child.kill('SIGSTOP');
 
-    const system = await startSystem(TODAY, 'new', pool);
+    const system = await startSystem(NEW_BUILD, 'new', pool);
     // No new host takes the shards, so only the migration can fence the old one.
-    await TODAY.postgresStore(pool)
+    await NEW_BUILD.postgresStore(pool)
       .open({ system, name: 'note', shards: SHARDS })
       .then((table) => table.close());
     await system.shutdown();
@@ -120,12 +110,13 @@ describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LA
     await expect.poll(old.log, SLOWLY).toMatch('The tables of the transport have version');
     expect(await contentOf(pool)).toEqual(before);
 
-    const notes = await openNotes(TODAY, 'new', pool, { hasTransport: true });
+    const notes = await openNotes(NEW_BUILD, 'new', pool, { hasTransport: true });
     expect((await notes.get('1').send({ type: 'ADD', item: 'new' })).context.items).toEqual(['before', 'new']);
   }, 90_000);
 
   it('is refused by each routine, also if it has found its set only after the migration', async () => {
-    const [old, { url }] = await Promise.all([loadOld(), startPostgres()]);
+    const old = loadRefusedRelease();
+    const { url } = await startPostgres();
     const pool = postgresPool(url);
     const system = await startSystem(old, 'old');
     const open = (name: string, through = pool) => old.postgresStore(through).open({ system, name, shards: SHARDS });
@@ -159,18 +150,19 @@ describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LA
   });
 
   it('cannot open, send, export or import afterwards, while plain SQL still sends', async () => {
-    const [old, { url }] = await Promise.all([loadOld(), startPostgres()]);
+    const old = loadRefusedRelease();
+    const { url } = await startPostgres();
     // A pool keeps its store, so each release needs its own.
     const pool = postgresPool(url);
     const newPool = postgresPool(url);
-    const senderOf = (release: Release) => release.sqlSender({ name: 'note', machine: machineOf(release), version: 1 });
+    const senderOf = (release: Build) => release.sqlSender({ name: 'note', machine: machineOf(release), version: 1 });
     const stopped = await openNotes(old, 'old', pool);
     await stopped.close();
     await (await startSystem(old, 'old', pool)).shutdown();
     await senderOf(old).create(autocommit(pool), '1');
-    await expect(senderOf(TODAY).create(autocommit(pool), '2')).rejects.toThrow('does not exist');
+    await expect(senderOf(NEW_BUILD).create(autocommit(pool), '2')).rejects.toThrow('does not exist');
 
-    const notes = await openNotes(TODAY, 'new', newPool, { hasTransport: true });
+    const notes = await openNotes(NEW_BUILD, 'new', newPool, { hasTransport: true });
     const refused = { code: 'POSTGRES_SCHEMA_VERSION' };
     await expect(openNotes(old, 'old', pool)).rejects.toMatchObject(refused);
     await expect(openNotes(old, 'script', pool, { host: false })).rejects.toMatchObject(refused);
@@ -184,7 +176,7 @@ describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LA
 
     await pool.query(old.postgresSchema() + old.postgresTransportSchema());
     await pool.query(`SELECT synod.entity_send('note', '1', '{"type": "ADD", "item": "SQL"}')`);
-    await senderOf(TODAY).send(autocommit(pool), '1', { type: 'ADD', item: 'new' });
+    await senderOf(NEW_BUILD).send(autocommit(pool), '1', { type: 'ADD', item: 'new' });
     await expect.poll(async () => (await notes.get('1').getSnapshot())?.context.items, SLOWLY).toEqual(['SQL', 'new']);
   });
 });

@@ -1,18 +1,13 @@
 /** @module-tag exhaustive */
 /** @module-tag upgrade */
 
-import {
-  importOld,
-  LAST_RELEASE,
-  NEEDS_LAST_BUILD,
-  type OldRelease,
-  releasesFrom,
-} from '@synod/test-support/old-build';
+import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import { NEEDS_REFUSED_RELEASE, REFUSED_RELEASE } from '@synod/test-support/refused-release';
 import { describe, expect, it } from 'vitest';
 import { localAccess, openKind, reportEntity } from '../../src/operator/index.ts';
 import { range } from '../instances.ts';
 import { newDirectory } from '../stores/support.ts';
-import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { type Build, loadRefusedRelease, NEW_BUILD } from './builds.ts';
 import { CustomStore } from './custom-store.ts';
 import { createSite, type Instance, listedIds, startInstance } from './deployment.ts';
 import { type Restart, storedDeployment } from './stored-deployment.ts';
@@ -105,11 +100,15 @@ describe.each(releasesFrom('0.8.0'))('what $version stored', (release) => {
 
     const instances = await restart(NEW_BUILD, 600_000);
     const orders = await openOrders(instances);
-    expect(await listedIds(orders.list({ trouble: 'retrying' }))).toEqual(['retrying']);
+    const retrying = () => listedIds(orders.list({ trouble: 'retrying' }));
+    expect(await retrying()).toContain('retrying');
+    // The sender counts too, from its first try until its receiver is open.
+    await expect.poll(retrying, PATIENCE).toEqual(['retrying', 'sender']);
     expect((await orders.get('imported').send({ type: 'NOTE', n: 8 })).context.notes).toEqual([7, 8]);
     const mail = (await openOrders(instances, 'mail')).get('1');
     await orders.get('sender').send({ type: 'SHIP' });
     await expect.poll(async () => (await mail.getSnapshot())?.context.notes, PATIENCE).toEqual(range(BURST));
+    await expect.poll(retrying, PATIENCE).toEqual(['retrying']);
 
     const later = await openOrders(await restart(NEW_BUILD, 2 * HOUR_MS));
     await expect.poll(() => listedIds(later.list({ state: 'paid' })), PATIENCE).toEqual(['imported', 'retrying']);
@@ -145,7 +144,7 @@ async function storeCorrection(release: OldRelease, { system }: Instance): Promi
   });
 }
 
-describe('a host of 0.8.0', NEEDS_LAST_BUILD, () => {
+describe(`a host of ${REFUSED_RELEASE.version}`, NEEDS_REFUSED_RELEASE, () => {
   it.for([
     ['local', 'STORAGE_VERSION'],
     ['custom', 'ENTITY_UNREADABLE'],
@@ -162,7 +161,7 @@ describe('a host of 0.8.0', NEEDS_LAST_BUILD, () => {
         await system.shutdown().then(kill);
       }
     }
-    const old = await loadOldBuild(LAST_RELEASE);
+    const old = loadRefusedRelease();
     await note(old, 1);
     await note(NEW_BUILD, 2);
     await expect(note(old, 3)).rejects.toMatchObject({ code });
