@@ -7,7 +7,7 @@ import { decodeTrace, type TraceRecord } from '@synod/protocol';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { runInOwnProcess, startCommand, synodJson } from '@synod/test-support/command/synod';
 import { decompressEmbedded, replayTest } from '@synod/test-support/internals';
-import { LAST_RELEASE, type OldRelease, oldBuild, releasesFrom } from '@synod/test-support/old-build';
+import { type OldRelease, oldBuild, releasesFrom } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import { loadRecording } from '@synod/workbench/labs/open-run';
 import { describe, expect, it } from 'vitest';
@@ -58,7 +58,9 @@ async function projectOf(release: OldRelease) {
   const { directory } = await releasedData(archive, (empty) => writeProject(release, empty));
   await symlink(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
   const path = (file: string) => join(directory, file);
-  return { directory, path, read: (file: string) => readFile(path(file), 'utf8') };
+  const generate = (...flags: string[]) =>
+    startCommand(['generate', './checkout.mjs', '--out', 'generated.test.ts', ...flags], undefined, directory).ended;
+  return { directory, path, generate, read: (file: string) => readFile(path(file), 'utf8') };
 }
 
 /** Runs the test files of a project, and returns the failure messages of each. */
@@ -131,10 +133,8 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
     });
   });
 
-  it.runIf(release === LAST_RELEASE)('is told how to update its generated file', async () => {
-    const { directory } = await projectOf(release);
-    const generate = (...flags: string[]) =>
-      startCommand(['generate', './checkout.mjs', '--out', 'generated.test.ts', ...flags], undefined, directory).ended;
+  it.runIf(release.version === '0.8.0')('is told how to update its generated file, which has no record', async () => {
+    const { generate } = await projectOf(release);
     expect(await generate('--check')).toMatchObject({
       code: 1,
       out: expect.stringContaining('run this command without --check, and commit both files'),
@@ -159,6 +159,36 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
       ...Object.fromEntries(
         MACHINE_RUNS.map((name) => [`saved-${name}`, [expect.stringMatching(/Never lost.* is violated/)]]),
       ),
+    });
+  });
+});
+
+describe.each(releasesFrom('0.9.0'))('the record of behaviour that $version wrote', (release) => {
+  it('shows no change of the same machine, whose generated file is current', async () => {
+    const { generate, read } = await projectOf(release);
+    const states = ['cart', 'paying', 'declined', 'paid', 'lost'].map((key) => ({ key }));
+    expect(JSON.parse(await read('generated.test.ts.synod.json'))).toMatchObject({
+      format: 'synod-behaviour',
+      version: 1,
+      machines: [{ path: '', root: { id: 'checkout', states } }],
+    });
+    const { code, out, err } = await generate('--check', '--json');
+    expect(code, out + err).toBe(0);
+    expect(JSON.parse(out).behaviour).toEqual({ compared: true, changes: [], skippedSteps: 0 });
+  });
+
+  it('shows what a changed machine has lost and gained', async () => {
+    const { generate, path, read } = await projectOf(release);
+    const changed = (await read('checkout.mjs')).replace("after: { 500: 'lost' }", "on: { GIVE_UP: 'lost' }");
+    await writeFile(path('checkout.mjs'), changed);
+    const { code, out, err } = await generate('--check', '--json');
+    expect(code, err).toBe(1);
+    expect(JSON.parse(out).behaviour).toMatchObject({
+      compared: true,
+      changes: [
+        { kind: 'lost', places: ['declined → lost after 500 ms'] },
+        { kind: 'new', places: ['declined → lost on GIVE_UP'] },
+      ],
     });
   });
 });

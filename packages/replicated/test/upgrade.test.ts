@@ -4,13 +4,16 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import {
   importOld,
+  LAST_RELEASE,
   NEEDS_LAST_BUILD,
   OLD_RELEASES,
   type OldRelease,
   releasesFrom,
 } from '@synod/test-support/old-build';
+import { NEEDS_REFUSED_RELEASE, REFUSED_RELEASE, requireRefused } from '@synod/test-support/refused-release';
 import { releasedData } from '@synod/test-support/released-data';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -136,7 +139,7 @@ it.for(releasesFrom('0.6.0'))(
   },
 );
 
-describe.each(releasesFrom('0.8.0').slice(0, 1))('a node that $version stored', (release) => {
+describe.each(releasesFrom('0.8.0'))('a node that $version stored', (release) => {
   async function open(build: Build, directory: string) {
     const storage = build.createLmdbStorage({ cluster: 'queue', directory });
     const system = await build.createSystem({ node: 'a', storage, log: false });
@@ -175,9 +178,76 @@ describe.each(releasesFrom('0.8.0').slice(0, 1))('a node that $version stored', 
     expect(await queue.read(namesIn)).toEqual(['bob', 'cy']);
   });
 
-  it('is refused by that release once this one has opened it', NEEDS_LAST_BUILD, async () => {
-    const { directory } = await stored(false);
-    await (await open(NEW_BUILD, directory)).kill();
-    await expect(open(await load(release), directory)).rejects.toMatchObject({ code: 'STORAGE_VERSION' });
+  if (release === REFUSED_RELEASE)
+    it('is refused by that release once this one has opened it', NEEDS_REFUSED_RELEASE, async () => {
+      const { directory } = await stored(false);
+      await (await open(NEW_BUILD, directory)).kill();
+      const old = requireRefused('runtime/src/index.ts');
+      await expect(open(old, directory)).rejects.toMatchObject({ code: 'STORAGE_VERSION' });
+    });
+});
+
+describe.each(releasesFrom('0.9.0'))('the log of a replica of $version', (release) => {
+  /** This code gives the stored commands another state. */
+  const doubling: typeof list = { ...list, apply: (numbers, next) => [[...numbers, 2 * next], numbers.length + 1] };
+
+  async function withList<T>(build: Build, directory: string, stateMachine: typeof list, use: Use<T>): Promise<T> {
+    const storage = build.createLmdbStorage({ cluster: 'list', directory });
+    const system = await build.createSystem({ node: 'a', storage, log: false });
+    try {
+      return await use(await build.replicate({ system, peers: [], stateMachine, ...PATIENT }), system);
+    } finally {
+      await system.kill().then(() => storage.close());
+    }
+  }
+  type Use<T> = (numbers: Node['numbers'], system: runtime.System) => Promise<T>;
+  const read: Use<readonly number[]> = (numbers) => numbers.read((all) => all);
+
+  const stored = (end: 'crashed' | 'stopped') =>
+    releasedData(new URL(`released/${release.version}/${end}.tar.br`, import.meta.url), async (directory) =>
+      withList(await load(release), directory, list, async (numbers, system) => {
+        for (const number of [1, 2, 3]) await numbers.execute(number);
+        if (end === 'stopped') await system.shutdown();
+      }),
+    );
+
+  it('has the hash of its state after a crash, so that other code is refused', async () => {
+    const { directory } = await stored('crashed');
+    const refusal = { code: 'REPLICATED_REPLAY_DIFFERS' };
+    await expect(withList(NEW_BUILD, directory, doubling, read)).rejects.toMatchObject(refusal);
+    expect(await withList(NEW_BUILD, directory, list, read)).toEqual([1, 2, 3]);
   });
+
+  it('has its final state after a shutdown, which other code keeps', async () => {
+    const { directory } = await stored('stopped');
+    expect(await withList(NEW_BUILD, directory, doubling, read)).toEqual([1, 2, 3]);
+  });
+});
+
+it(`groups go on while their nodes go from ${LAST_RELEASE.version} to this release`, NEEDS_LAST_BUILD, async () => {
+  const [old, home] = await Promise.all([load(LAST_RELEASE), emptyDirectory()]);
+  const urls = new Map<string, string | undefined>();
+  async function start(build: Build, node: string) {
+    const peers = (peer: string) => urls.get(peer);
+    const transport = build.createWebSocketTransport({ cluster: 'groups', peers, backoff: { maxMs: 100 } });
+    const started = await startNode(build, home, node, transport);
+    urls.set(node, transport.url);
+    return started;
+  }
+  const nodes = await Promise.all(NODES.map((node) => start(old, node)));
+  const written: number[] = [];
+  let lastToken = 0;
+  for (const [at, name] of NODES.entries()) {
+    await nodes[at]?.system.shutdown();
+    await nodes[at]?.kill();
+    nodes[at] = await start(NEW_BUILD, name);
+    for (const { numbers, locks } of nodes) {
+      for (const next of NUMBERS.slice(0, 8)) expect(await numbers.execute(next, PATIENT)).toBe(written.push(next));
+      const lock = await locks.lock('account', PATIENT);
+      expect(lock.token).toBeGreaterThan(lastToken);
+      lastToken = lock.token;
+      await lock.release();
+    }
+    for (const { read } of nodes) expect(await read()).toEqual(written);
+  }
 });

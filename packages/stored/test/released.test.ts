@@ -3,7 +3,13 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import {
+  importOld,
+  LAST_RELEASE,
+  NEEDS_LAST_BUILD,
+  type OldRelease,
+  releasesFrom,
+} from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import { describe, expect, it } from 'vitest';
 import { assign, createActor, createMachine, fromPromise, raise, sendTo, setup } from 'xstate';
@@ -127,11 +133,14 @@ describe.each(releasesFrom('0.8.0'))('the rows of $version', (release) => {
     expect(charges).toEqual([5]);
   });
 
-  it('remember their keys, whatever the event', async () => {
+  it('remember their keys, and since 0.9.0 the event of each', async () => {
     const { orders } = await open();
+    const repeat = { isRepeat: true, outcome: { taken: true }, snapshot: { context: { cents: 5 } } };
     for (const key of ['cup', 'pot']) {
-      const repeated = await orders.send('waiting', { type: 'ADD', cents: 900 }, { key: 'tea' });
-      expect(repeated).toMatchObject({ isRepeat: true, outcome: { taken: true }, snapshot: { context: { cents: 5 } } });
+      expect(await orders.send('waiting', { type: 'ADD', cents: 5 }, { key: 'tea' })).toMatchObject(repeat);
+      const other = orders.send('waiting', { type: 'ADD', cents: 900 }, { key: 'tea' });
+      if (release.version === '0.8.0') expect(await other).toMatchObject(repeat);
+      else await expect(other).rejects.toMatchObject({ code: 'KEY_REUSED' });
       await orders.send('waiting', { type: 'ADD', cents: 0 }, { key });
     }
   });
@@ -144,4 +153,53 @@ describe.each(releasesFrom('0.8.0'))('the rows of $version', (release) => {
     expect(await orders.retry('failed')).toMatchObject({ error: null, snapshot: { value: 'paid', context } });
     expect(charges).toEqual([]);
   });
+});
+
+const basket = createMachine({
+  context: { items: [] as object[], chosen: null, values: null },
+  on: {
+    ADD: { actions: assign({ items: ({ context, event }) => [...context.items, event.item] }) },
+    CHOOSE: {
+      actions: assign(({ event: { item, values } }) => ({ items: [item], chosen: item, values })),
+    },
+    ASK: { guard: ({ context }) => context.chosen === context.items[0], actions: () => {} },
+  },
+});
+
+async function openWith(release: OldRelease, table: Table) {
+  const { storedMachine } = await importOld(release, 'packages/stored/dist/index.js');
+  return storedMachine({ machine: basket, load: table.load, save: table.save, now: () => table.now });
+}
+
+it.for(releasesFrom('0.9.0'))('a snapshot of format 2 from $version keeps what JSON would lose', async (release) => {
+  const archive = new URL(`fixtures/basket-${release.version}.tar.br`, import.meta.url);
+  const { notes: rows } = await releasedData(archive, async () => {
+    const table = new Table();
+    const baskets = await openWith(release, table);
+    await baskets.create('1');
+    await baskets.send('1', { type: 'CHOOSE', item: { name: 'tea' }, values: [-0, new Date(Number.NaN)] });
+    return table.rows;
+  });
+  const table = new Table();
+  for (const [id, row] of rows) table.rows.set(id, row);
+  expect(JSON.parse(table.snapshotOf('1').synod)).toMatchObject({ format: 2, version: 1 });
+
+  const { outcome, snapshot } = await table.open(basket).send('1', { type: 'ASK' });
+  expect(outcome, 'both places have one object').toMatchObject({ taken: true });
+  const tea = { name: 'tea' };
+  expect(snapshot.context).toEqual({ items: [tea], chosen: tea, values: [-0, new Date(Number.NaN)] });
+  expect(table.errors).toEqual([]);
+});
+
+it(`a process of ${LAST_RELEASE.version} shares a row and its keys with this release`, NEEDS_LAST_BUILD, async () => {
+  const table = new Table();
+  const processes = [table.open(basket), await openWith(LAST_RELEASE, table)];
+  const add = (at: number, item: number) => processes[at % 2].send('1', { type: 'ADD', item }, { key: `${item}` });
+  await processes[0].create('1');
+  for (const item of [1, 2, 3]) {
+    expect(await add(item, item)).toMatchObject({ isRepeat: false });
+    expect(await add(item + 1, item)).toMatchObject({ isRepeat: true });
+  }
+  for (const each of processes) expect((await each.get('1')).snapshot.context.items).toEqual([1, 2, 3]);
+  expect(table.errors).toEqual([]);
 });

@@ -11,6 +11,7 @@ export const OLD_RELEASES = [
   { version: '0.6.0', commit: 'eecd946f3bb89679413e76099e64e863404db504' },
   { version: '0.7.0', commit: '6501acec540b5d35e39ba173940b8119d4813318' },
   { version: '0.8.0', commit: 'cb7360fda1ee6fda5b9e3492067050b7f38757ac' },
+  { version: '0.9.0', commit: 'f4b93a347bcbb46f2c464197d18aff2320965654' },
 ] as const;
 export type OldRelease = (typeof OLD_RELEASES)[number];
 

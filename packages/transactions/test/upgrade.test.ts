@@ -4,7 +4,13 @@
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
 import { emptyDirectory } from '@synod/test-support/command/synod';
-import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import {
+  importOld,
+  LAST_RELEASE,
+  NEEDS_LAST_BUILD,
+  type OldRelease,
+  releasesFrom,
+} from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { releasedData, restorePostgres, savePostgres } from '@synod/test-support/released-data';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -168,3 +174,15 @@ it.skipIf(lacksPostgres).for(releasesFrom('0.5.0'))(
     expect(stores.b.applied.get(notes.ids[1] as string)).toEqual(SHARED_ORDER.ledger);
   },
 );
+
+describe(`a node of ${LAST_RELEASE.version}`, NEEDS_LAST_BUILD, () => {
+  it.each(PROTOCOLS)('commits together with this release, whichever coordinates: %s', async (protocol) => {
+    const { stores, start } = await createDeployment(protocol);
+    const old = await start('a', await load(LAST_RELEASE));
+    const current = await start('b', NEW_BUILD);
+    const results = [await old.run(ORDER), await current.run(ORDER)];
+    expect(results).toMatchObject([{ decision: 'commit' }, { decision: 'commit' }]);
+    const ids = results.map(({ id }) => id);
+    await expectCommitted(stores, ids);
+  });
+});

@@ -1,11 +1,15 @@
 /** @module-tag upgrade */
 
+import * as protocol from '@synod/protocol';
+import * as runtime from '@synod/runtime';
 import { createSystem, createWebSocketTransport, type LogEntry } from '@synod/runtime';
 import { VERSION } from '@synod/terminal/version';
 import { importOld, LAST_RELEASE, NEEDS_LAST_BUILD } from '@synod/test-support/old-build';
+import { NEEDS_REFUSED_RELEASE, REFUSED_RELEASE, requireRefused } from '@synod/test-support/refused-release';
 import { startTransport } from '@synod/test-support/transport/contract';
 import { afterTest, eventually, numberedEnvelope, startNode } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
+import * as xstate from 'xstate';
 
 it('a node says which release it runs', async () => {
   const n1 = await startNode('n1');
@@ -16,8 +20,46 @@ it('a node says which release it runs', async () => {
 });
 
 describe(`a node of ${LAST_RELEASE.version}, on WebSockets,`, NEEDS_LAST_BUILD, () => {
-  async function oldNode(peers = {}) {
-    const old = await importOld(LAST_RELEASE, 'runtime/dist/index.js');
+  const TODAY = { protocol, runtime, xstate };
+
+  const loadOld = async (): Promise<typeof TODAY> => ({
+    protocol: await importOld(LAST_RELEASE, 'packages/protocol/dist/index.js'),
+    runtime: await importOld(LAST_RELEASE, 'runtime/dist/index.js'),
+    xstate: await importOld(LAST_RELEASE, 'runtime/node_modules/xstate/dist/xstate.cjs.mjs'),
+  });
+
+  /** Starts a node whose actor `echo` answers each request with its value. */
+  async function start({ protocol, runtime, xstate }: typeof TODAY, node: string, peers = {}) {
+    const transport = runtime.createWebSocketTransport({ cluster: 'test', peers });
+    const system = await runtime.createSystem({ node, transport, log: false });
+    afterTest(() => system.shutdown());
+    const answer = protocol.sendToActor(
+      ({ event }) => protocol.senderOf(event),
+      ({ event }: { event: xstate.AnyEventObject }) => ({ type: 'Answer', value: event.value, by: node }),
+    );
+    await system.spawn('echo', xstate.createMachine({ on: { Ask: { actions: answer } } }));
+    return { node, system, transport };
+  }
+
+  it.for(['old', 'new'])('asks and answers this release if the %s node dials', async (dialler) => {
+    const old = await loadOld();
+    const listener = await (dialler === 'old' ? start(TODAY, 'new') : start(old, 'old'));
+    const caller = await start(dialler === 'old' ? old : TODAY, dialler, { [listener.node]: listener.transport.url });
+    const value = new Map([['tea', { cents: 450n, at: new Date(5) }]]);
+    for (const [from, to] of [
+      [caller, listener],
+      [listener, caller],
+    ] as const) {
+      const answer = await from.system.ask(`echo@${to.node}`, { type: 'Ask', value }, { timeoutMs: 60_000 });
+      expect(answer).toMatchObject({ type: 'Answer', value, by: to.node });
+      expect(from.transport.releaseOf?.(to.node)).toBe(to.node === 'old' ? LAST_RELEASE.version : VERSION);
+    }
+  });
+});
+
+describe(`a node of ${REFUSED_RELEASE.version}, on WebSockets,`, NEEDS_REFUSED_RELEASE, () => {
+  function oldNode(peers = {}) {
+    const old = requireRefused('runtime/src/index.ts');
     return startTransport('old', old.createWebSocketTransport({ cluster: 'test', peers }));
   }
 

@@ -15,28 +15,7 @@ export const EXAMPLES = 'packages/examples';
 const API_EXAMPLES = `${DOCS}/examples`;
 
 /** The changelog's upgrade steps, as edits of the release's files that need them. */
-const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: string): string }[] = [
-  {
-    files: ['calls', 'erase', 'lists', 'messages', 'requests'].map((page) => `${DOCS}/book/${page}.md`),
-    edit: (text) =>
-      text
-        .replaceAll('import { createSystem } from', 'import { createMemoryStorage, createSystem } from')
-        .replaceAll("createSystem({ node: 'a' })", "createSystem({ node: 'a', storage: createMemoryStorage() })"),
-  },
-  {
-    files: ['lease', 'replay'].map((page) => `${DOCS}/book/${page}.md`),
-    edit: (text) => text.replaceAll(/```sh(\nnpx synod replay \S+( --module \w+)?\n)/g, '```sh fails$1'),
-  },
-  {
-    files: [`${DOCS}/book/find-a-race.md`],
-    edit: (text) => text.replace('export const cases =', "export const check = { outside: ['BUY'] };\n$&"),
-  },
-  {
-    // This step is for Hono 5, in which a body has no type.
-    files: [`${DOCS}/book/transactions.md`],
-    edit: (text) => text.replace('c.req.json()', 'c.req.json<{ from: string; to: string; cents: number }>()'),
-  },
-];
+const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: string): string }[] = [];
 
 function takeUpgradeSteps(checkout: string): void {
   for (const { files, edit } of UPGRADE_STEPS)

@@ -2,9 +2,10 @@
 /** @module-tag upgrade */
 
 import { createSystem } from '@synod/runtime';
-import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import { importOld, type OldRelease, releaseOf, releasesFrom } from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { releasedData, restorePostgres, savePostgres } from '@synod/test-support/released-data';
+import { unpack } from 'msgpackr';
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
@@ -17,7 +18,11 @@ import {
 } from '../../src/stores/postgres/index.ts';
 import { autocommit } from '../autocommit.ts';
 import { openOrders, startStoreSystem } from '../stores/support.ts';
-import { RELEASES } from './builds.ts';
+import { loadOldBuild, RELEASES } from './builds.ts';
+
+/** The releases whose tables have today's versions. */
+const UNMIGRATED = releasesFrom('0.9.0');
+const MIGRATED = RELEASES.filter((release) => !UNMIGRATED.includes(release));
 
 /** A server with a fixture of a release. */
 async function restored({ version }: OldRelease, name: string, write: (directory: string) => Promise<unknown>) {
@@ -72,7 +77,7 @@ async function rowsInDump(pool: pg.Pool) {
   return found;
 }
 
-describe.skipIf(lacksPostgres).each(RELEASES)('the PostgreSQL schema of $version', (release) => {
+describe.skipIf(lacksPostgres).each(MIGRATED)('the PostgreSQL schema of $version', (release) => {
   it('is dumped as it is, and then migrated by several instances at once, without a rewrite of its rows', async () => {
     const { url, admin } = await withOrders(release);
     const fileOfRows = async () => (await admin.query(`SELECT pg_relation_filenode('synod.entities')`)).rows;
@@ -108,8 +113,83 @@ describe.skipIf(lacksPostgres).each(RELEASES)('the PostgreSQL schema of $version
   });
 });
 
+const MESSAGES_FOR_C = `SELECT sender, encode(data, 'hex') AS data FROM synod.node_messages WHERE receiver = 'shop/c' ORDER BY sender`;
+
+/** The transport's tables while two nodes run, with a payload for a third one, which has crashed. */
+const withRunningNodes = (release: OldRelease) =>
+  restored(release, 'transport-postgres', async (directory) => {
+    const old = await loadOldBuild(release);
+    const { url } = await startPostgres();
+    const pool = postgresPool(url);
+    await pool.query(old.postgresSchema() + old.postgresTransportSchema());
+    await pool.query(`SELECT synod.node_claim('shop/c', 'crashed', 600000, version) FROM synod.node_schema`);
+    for (const node of ['a', 'b']) {
+      const transport = old.createPostgresTransport({ cluster: 'shop', pool });
+      const system = await old.runtime.createSystem({ node, log: false, transport });
+      onTestFinished(() => system.kill());
+    }
+    await expect.poll(async () => (await pool.query(MESSAGES_FOR_C)).rowCount).toBe(2);
+    savePostgres(url, directory);
+  });
+
+describe.skipIf(lacksPostgres).each(UNMIGRATED)('the PostgreSQL tables of $version', (release) => {
+  it('have version 4, and serve a restricted role without a migration', async () => {
+    const { url, admin } = await withOrders(release);
+    const identities = async () =>
+      (await admin.query(`SELECT identity FROM synod.entity_sets WHERE name = 'order'`)).rows;
+    const [sets, rows] = await Promise.all([identities(), rowsInDump(admin)]);
+    expect((await admin.query('TABLE synod.entity_schema')).rows).toEqual([{ version: 4 }]);
+    expect(rows.length).toBeGreaterThan(9);
+    await admin.query(postgresSchema() + postgresSchema('fresh'));
+    expect(await definitionsOf(admin, 'synod')).toEqual(await definitionsOf(admin, 'fresh'));
+
+    const app = await createRole(admin, url, 'the app', APP_GRANTS);
+    await Promise.all([1, 2, 3].map(() => openOrders(postgresStore(app))));
+    expect([await identities(), await rowsInDump(app)]).toEqual([sets, rows]);
+  });
+
+  it('have the marks of trouble in their columns', async () => {
+    const { admin } = await restored(release, 'failures-postgres', () =>
+      expect.fail('stored-failures.test.ts creates this fixture'),
+    );
+    await openOrders(postgresStore(admin));
+    const failed = await admin.query(
+      'SELECT id, failure FROM synod.entities_view WHERE failure IS NOT NULL ORDER BY id',
+    );
+    expect(failed.rows).toMatchObject(
+      ['pausing', 'stalled'].map((id) => ({ id, failure: { actor: 'charge', error: 'the bank is down' } })),
+    );
+    const timed = await admin.query(`SELECT id, round((timer_at - updated_at) / 6e4)::integer AS minutes
+      FROM synod.entities WHERE timer_at IS NOT NULL`);
+    expect(timed.rows).toEqual([{ id: 'packing', minutes: 60 }]);
+  });
+
+  it('of the transport have version 2, and keep their names and payloads when a node starts', async () => {
+    const { url, admin } = await withRunningNodes(release);
+    expect((await admin.query('TABLE synod.node_schema')).rows).toEqual([{ version: 2 }]);
+    // The clock of the database cannot be set, so the claims move in time instead. That of `b` has run out.
+    await admin.query(`UPDATE synod.node_names
+      SET expires_at = now() + CASE name WHEN 'shop/b' THEN interval '0' ELSE interval '1 hour' END`);
+    const names = async () => (await admin.query('SELECT name, life FROM synod.node_names ORDER BY name')).rows;
+    const payloads = async () => (await admin.query(MESSAGES_FOR_C)).rows;
+    const [[a, b, c], waiting] = await Promise.all([names(), payloads()]);
+    expect(waiting.map(({ sender, data }) => [sender, unpack(Buffer.from(data, 'hex'))])).toEqual(
+      [a, b].map(({ name, life }) => [name, [{ kind: 'here', life }]]),
+    );
+
+    const pool = await createRole(admin, url, 'app', APP_GRANTS);
+    const transport = createPostgresTransport({ cluster: 'shop', pool });
+    const system = await createSystem({ node: 'b', log() {}, transport });
+    onTestFinished(() => system.kill());
+    expect(await names()).toEqual([a, { name: 'shop/b', life: expect.not.stringContaining(b.life) }, c]);
+    expect(await payloads()).toEqual(expect.arrayContaining(waiting));
+    await admin.query(postgresSchema('fresh') + postgresTransportSchema('fresh'));
+    expect(await definitionsOf(admin, 'synod')).toEqual(await definitionsOf(admin, 'fresh'));
+  });
+});
+
 describe.skipIf(lacksPostgres)('a migration', () => {
-  const release = releasesFrom('0.8.0')[0] as OldRelease;
+  const release = releaseOf('0.8.0');
 
   it('leaves sending to the roles that could send, and to no other', async () => {
     const { url, admin } = await withOrders(release);

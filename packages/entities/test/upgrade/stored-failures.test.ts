@@ -48,9 +48,11 @@ describe.each(releasesFrom('0.8.0'))('the troubles that $version has stored', (r
       const [orders = expect.fail('no instance')] = await Promise.all(instances.map((each) => openOrders(each, false)));
       const one = { count: 1, since: expect.any(Number) };
       expect(await orders.summary()).toMatchObject({ failed: one, retrying: one, overdue: one, parked: { count: 0 } });
+      // A row of 0.8.0 lacks the name of the actor, so the id of its promise stands in.
+      const actor = release.version === '0.8.0' ? 'pay' : 'charge';
       expect((await orders.list({ trouble: 'failed' }).next()).value).toMatchObject({
         id: 'stalled',
-        failed: { actor: 'pay', error: expect.stringContaining('the bank is down') },
+        failed: { actor, error: expect.stringContaining('the bank is down') },
       });
       expect(await listedIds(orders.list({ trouble: 'retrying' }))).toEqual(['pausing']);
       expect(await listedIds(orders.list({ trouble: 'overdue' }))).toEqual(['packing']);

@@ -95,7 +95,7 @@ describe.skipIf(lacksPostgres).each(releasesFrom('0.6.0'))(
       const { site, restart } = await storedBy(release, kind);
       const pool = postgresPool(site.databaseUrl);
       const [job] = (await pool.query("SELECT data FROM synod.entities WHERE id = '1'")).rows;
-      expect(unpack(job.data)).toMatchObject({ format: 4 });
+      expect(unpack(job.data)).toMatchObject({ format: releasesFrom('0.9.0').includes(release) ? 7 : 4 });
       expect((await pool.query('SELECT FROM synod.entity_inbox')).rowCount).toBe(4);
       await expectToGoOn((await restart(NEW_BUILD))[0], site.databaseUrl);
     });

@@ -142,18 +142,21 @@ async function expectDetailsFilled(orders: Awaited<ReturnType<typeof openAll>>):
   expect(await orders.count({ updatedAfter: 0 })).toMatchObject({ total, versions: { 1: total } });
 }
 
-const ordersOf = (release: OldRelease, source: Source) =>
-  storedDeployment(release, source, 'orders', async (restart, old) => {
+const ordersOf = async (release: OldRelease, source: Source) => ({
+  release,
+  ...(await storedDeployment(release, source, 'orders', async (restart, old) => {
     await storeOrders(await openAll(await restart(old), 'order'));
     const orders = await openAll(await restart(old), 'order', false);
     await expect(orders.get('parked').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
     const { error } = (await orders.get('parked').getSnapshot()) ?? {};
     const { revision } = await orders.get('keys').send({ type: 'ADD', item: 'last' });
     return { error, revision };
-  });
+  })),
+});
 
 /** Starts the current build an hour later, and checks each order. */
-async function expectToGoOn({ restart, written: { error, revision } }: Awaited<ReturnType<typeof ordersOf>>) {
+async function expectToGoOn({ release, restart, written }: Awaited<ReturnType<typeof ordersOf>>) {
+  const { error, revision } = written;
   const instances = await restart(NEW_BUILD, HOUR_MS);
   const [mails, orders] = await Promise.all([openAll(instances, 'mail'), openAll(instances, 'order')]);
   const items = async (id: string, of = orders) => (await of.get(id).getSnapshot())?.context.items;
@@ -173,7 +176,13 @@ async function expectToGoOn({ restart, written: { error, revision } }: Awaited<R
     { name: 'TypeError', message: 'declined', code: 402, cause: { message: 'limit' } },
   ]);
 
-  await Promise.all(KEYS.map((key) => orders.get('keys').send({ type: 'ADD', item: 'again' }, { key })));
+  await Promise.all(KEYS.map((key) => orders.get('keys').send({ type: 'ADD', item: key }, { key })));
+  // Before 0.9.0, a row did not store for which event a key was used.
+  const reused = KEYS.map((key) => orders.get('keys').send({ type: 'ADD', item: 'again' }, { key }));
+  const ofReuse = releasesFrom('0.9.0').includes(release)
+    ? { reason: { code: 'KEY_REUSED' } }
+    : { status: 'fulfilled' };
+  expect(await Promise.allSettled(reused)).toMatchObject(KEYS.map(() => ofReuse));
   expect(await orders.get('keys').getSnapshot()).toMatchObject({ revision, context: { items: [...KEYS, 'last'] } });
 
   expect(await listedIds(orders.list({ status: 'done' }))).toEqual(['finished']);
@@ -186,7 +195,9 @@ async function expectToGoOn({ restart, written: { error, revision } }: Awaited<R
 
   expect(await items('deleted')).toBeUndefined();
   await orders.get('deleted').create();
-  expect((await orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })).context.items).toEqual([]);
+  const [late] = await Promise.allSettled([orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })]);
+  expect(late).toMatchObject(ofReuse);
+  expect(await items('deleted')).toEqual([]);
 
   return orders;
 }
