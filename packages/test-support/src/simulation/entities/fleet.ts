@@ -209,6 +209,7 @@ export class Fleet {
       ...plan.options,
       system,
       machine: journalMachine(version, app.hooksFor(instance)),
+      uncheckedShape: true,
       store: this.storeCalls.wrap(this.storeOf(instance), instance),
       host: isHost,
       ...(app.has('history') && {

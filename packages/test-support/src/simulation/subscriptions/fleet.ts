@@ -1,11 +1,13 @@
 import { entities } from '@synod/entities';
 import type { LogEntry } from '@synod/runtime';
+import type { Versions } from '@synod/statechart/internal/host';
+import { type Shape, shapeOf } from '../../shapes.ts';
 import { Fleet, type Instance } from '../entities/fleet.ts';
 import type { SimulatedWorld } from '../world.ts';
-import { ATTEMPT_MS, jobMachine, jobMigration, type Provider, subscriptionMachine } from './machines.ts';
+import { ATTEMPT_MS, fieldsOf, jobMachine, jobMigration, type Provider, subscriptionMachine } from './machines.ts';
 import { BillingOracle } from './oracle.ts';
 import type { SubscriptionPlan } from './plan.ts';
-import { Releases } from './releases.ts';
+import { type Release, Releases } from './releases.ts';
 
 const KEEP_DONE_MS = 10_000;
 
@@ -29,7 +31,7 @@ export class BillingFleet extends Fleet {
   constructor(world: SimulatedWorld, plan: SubscriptionPlan) {
     super(world, plan);
     this.oracle = new BillingOracle(world, plan.skewMs);
-    this.releases = new Releases(world.random('releases'), plan.forms);
+    this.releases = new Releases(world.random('releases'), plan.forms, plan.hasShapes);
     for (const node of plan.nodes) this.setClockError(node, this.#random.integer(-plan.skewMs, plan.skewMs));
   }
 
@@ -47,11 +49,13 @@ export class BillingFleet extends Fleet {
     const shape = releases.shapeOf(version);
     const later = releases.all.slice(1, version);
     const limit = plan.limit === 'attempt' && { timeoutMs: ATTEMPT_MS };
+    const machineOf = (each: Release['shape']) => subscriptionMachine(each, plan, this.#providerOf(instance));
     const subscriptions = await entities({
       ...options,
       name: 'subscription',
-      machine: subscriptionMachine(shape, plan, this.#providerOf(instance)),
-      migrate: Object.fromEntries(later.map(({ migration }, at) => [at + 1, migration])),
+      machine: machineOf(shape),
+      migrate: releases.migrationsOf(version),
+      ...this.#shapesOf(version, (each) => shapeOf(machineOf(each.shape), fieldsOf(each.shape), each.defaults)),
       actors: { charge: { attempts: 3, concurrency: plan.concurrency, ...limit } },
       keepDoneMs: KEEP_DONE_MS,
     });
@@ -59,14 +63,25 @@ export class BillingFleet extends Fleet {
     const migrate = Object.fromEntries(
       later.map((each, at) => [at + 1, jobMigration(releases.shapeOf(at + 1), each.shape)]),
     );
-    if (plan.hasJob) kinds.set('job', await entities({ ...options, name: 'job', machine: jobMachine(shape), migrate }));
+    if (plan.hasJob) {
+      const shapes = this.#shapesOf(version, (each) => shapeOf(jobMachine(each.shape), { times: 'list' }));
+      kinds.set('job', await entities({ ...options, ...shapes, name: 'job', machine: jobMachine(shape), migrate }));
+    }
     if (instance.phase === 'starting') instance.phase = 'open';
+  }
+
+  /** The shapes of a kind up to `version`, if the app has recorded them. */
+  #shapesOf(version: number, record: (release: Release) => Shape): Versions {
+    if (!this.plan.hasShapes) return { uncheckedShape: true };
+    const shapes = this.releases.all.slice(0, version).map((release, at) => [at + 1, record(release)]);
+    return { shapes: Object.fromEntries(shapes) };
   }
 
   #providerOf({ node, process, version }: Instance): Provider {
     const { world, oracle, plan } = this;
     const random = this.#random;
-    const { customer } = this.releases.shapeOf(version);
+    const shape = this.releases.shapeOf(version);
+    const { customer } = shape;
     const travel = async (carrier: Pick<typeof world, 'sleep'>) => {
       await carrier.sleep(random.between(0, random.pick([20, 200, 4_000])));
       if (this.isReliable) return;
@@ -74,7 +89,11 @@ export class BillingFleet extends Fleet {
       if (random.chance(0.1)) throw new Error('simulated failure of the provider');
     };
     return {
-      newKey: () => oracle.newInvoice(version),
+      newKey: (context) => {
+        const lacking = Object.keys(fieldsOf(shape)).find((name) => context[name] === undefined);
+        if (plan.hasShapes) world.check('a context fits its shape', !!lacking && `${context.id} lacks ${lacking}`);
+        return oracle.newInvoice(version);
+      },
       charge: async (input, signal) => {
         if (process.isDead) return new Promise(() => {});
         const { drill } = this;

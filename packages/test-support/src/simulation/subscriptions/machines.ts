@@ -31,7 +31,7 @@ export interface Receipt {
 }
 
 export interface Provider {
-  newKey(): string;
+  newKey(context: Subscription): string;
   charge(input: Subscription, signal: AbortSignal): Promise<Receipt>;
 }
 
@@ -47,6 +47,14 @@ function schemaOf({ customer, lengths }: Shape) {
   };
   return { '~standard': { version: 1, vendor: 'simulation', validate } };
 }
+
+/** The fields of a version's context, as `synod shape` would record them. */
+export const fieldsOf = ({ customer, lengths, hasCard }: Shape): Record<string, string> => ({
+  ...{ id: 'string', startsAt: 'number', periods: 'number', paid: 'number', invoice: 'string', credits: 'list' },
+  ...Object.fromEntries(lengths.map((name) => [name, 'number'])),
+  [customer]: 'string',
+  ...(hasCard && { card: 'string' }),
+});
 
 export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provider: Provider): AnyStateMachine {
   const waits = waitsOf(shape);
@@ -72,7 +80,7 @@ export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provid
     actors: { charge: fromPromise<{ isLast: boolean }, Subscription>(({ input, signal }) => charge(input, signal)) },
     delays: Object.fromEntries(named.map(({ key, before }) => [key, delayOf(before)])),
     actions: {
-      newInvoice: assign({ invoice: () => provider.newKey() }),
+      newInvoice: assign({ invoice: ({ context }) => provider.newKey(context) }),
       book: assign({ paid: ({ event }) => failIn('assignment') ?? event.output[shape.receipt] }),
       notify: () => failIn('custom action'),
       credit: assign({ credits: ({ context, event }) => [...context.credits, event.key] }),
@@ -81,8 +89,7 @@ export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provid
     id: 'subscription',
     context: ({ input }) => ({
       ...input,
-      // A restore would fill in a constant, so no migration could forget it.
-      ...Object.fromEntries(shape.lengths.map((name) => [name, input.id ? PERIOD_MS : 0])),
+      ...Object.fromEntries(shape.lengths.map((name) => [name, PERIOD_MS])),
       [shape.customer]: customerOf(input.id),
       ...(shape.hasCard && { card: CARD }),
       paid: 0,

@@ -33,6 +33,8 @@ export interface SubscriptionPlan extends EntityPlan {
   readonly hasSchema: boolean;
   /** Whether the app has a job with a schedule, as a second kind. */
   readonly hasJob: boolean;
+  /** Whether the app passes the shape of each version, or `uncheckedShape`. */
+  readonly hasShapes: boolean;
 }
 
 export function drawPlan(seed: number): SubscriptionPlan {
@@ -56,5 +58,6 @@ export function drawPlan(seed: number): SubscriptionPlan {
     limit: random.pick(['attempt', 'attempt', 'state']),
     hasSchema: random.chance(0.3),
     hasJob: random.chance(0.5) && plan.store !== 'replicated',
+    hasShapes: seed % 2 === 0,
   };
 }

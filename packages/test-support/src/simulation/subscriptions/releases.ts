@@ -45,6 +45,10 @@ export interface Release {
   readonly shape: Shape;
   /** The migration from the version before. */
   readonly migration: Migration;
+  /** The `defaults` of its recorded shape. */
+  readonly defaults?: Fields;
+  /** Replaces a wrong `migration` in all later versions. */
+  readonly correction?: Migration;
 }
 
 type Fields = Record<string, unknown>;
@@ -76,8 +80,10 @@ export class Releases {
   readonly all: Release[];
   readonly #random: RandomStream;
   readonly #forms: readonly Form[];
+  readonly #hasShapes: boolean;
 
-  constructor(random: RandomStream, forms: readonly Form[]) {
+  constructor(random: RandomStream, forms: readonly Form[], hasShapes: boolean) {
+    this.#hasShapes = hasShapes;
     this.#random = random;
     this.#forms = forms;
     const names = { state: 'active', key: 1, customer: 'customer_id', lengths: ['length1'], receipt: 'paid' };
@@ -88,15 +94,28 @@ export class Releases {
     return (this.all[version - 1] as Release).shape;
   }
 
+  /** The option `migrate` of a version. */
+  migrationsOf(version: number): Record<number, Migration> {
+    const entries = this.all
+      .slice(1, version)
+      .map(({ migration, correction = migration }, at) => [at + 1, at + 2 < version ? correction : migration]);
+    return Object.fromEntries(entries);
+  }
+
   /** Adds a version with a correct migration, and returns its number. */
   add(wanted: Shape): number {
     const old = this.shapeOf();
     const shape = { ...wanted, hasCard: wanted.hasCard && old.hasCard };
-    const migration = { ...this.#moveTimers(old, shape), ...this.#moveFields(old, shape) };
-    if (old.receipt === shape.receipt) return this.all.push({ shape, migration });
+    const added = Object.fromEntries(
+      shape.lengths.filter((name) => !old.lengths.includes(name)).map((name) => [name, PERIOD_MS]),
+    );
+    const isConstant = this.#hasShapes && this.#random.chance(0.5);
+    const defaults = isConstant ? added : {};
+    const migration = { ...this.#moveTimers(old, shape), ...this.#moveFields(old, shape, isConstant ? {} : added) };
+    if (old.receipt === shape.receipt) return this.all.push({ shape, migration, defaults });
     const output = (receipt: Fields) => ({ isLast: receipt.isLast, [shape.receipt]: receipt[old.receipt] });
     const actors = { charge: { ...migration.actors?.charge, output } };
-    return this.all.push({ shape, migration: { ...migration, actors } });
+    return this.all.push({ shape, migration: { ...migration, actors }, defaults });
   }
 
   /** Returns the shape of the last version after `changes`. */
@@ -126,8 +145,12 @@ export class Releases {
     };
     const actors = { charge: { input: (old: Fields) => old } };
     const from = this.all.length;
+    const migration = { ...wrong[mistake], actors };
+    // A shape refuses each result of the wrong migration, so the app can correct that entry.
+    const correction: Migration = { context: (old) => ({ ...old, ...added }), actors };
     const repair: Migration = { recover: (old, dropped) => ({ ...added, ...dropped[from], ...old }), actors };
-    this.all.push({ shape, migration: { ...wrong[mistake], actors } }, { shape, migration: repair });
+    if (this.#hasShapes) this.all.push({ shape, migration, correction }, { shape, migration: {} });
+    else this.all.push({ shape, migration }, { shape, migration: repair });
     return [from + 1, from + 2];
   }
 
@@ -148,18 +171,17 @@ export class Releases {
     return { states, delays: delays as NonNullable<Migration['delays']> };
   }
 
-  #moveFields(old: Shape, shape: Shape): Migration {
-    const added = shape.lengths.filter((name) => !old.lengths.includes(name));
+  #moveFields(old: Shape, shape: Shape, added: Fields): Migration {
     const erased = old.hasCard && !shape.hasCard ? ['card'] : [];
     const removed = [...old.lengths.filter((name) => !shape.lengths.includes(name)), ...erased];
     const rename = this.#random.pick(RENAMES);
     const finish = this.#random.pick(RESULTS);
     const isRenamed = old.customer !== shape.customer;
-    if (added.length + removed.length === 0 && !isRenamed) return {};
+    if (Object.keys(added).length + removed.length === 0 && !isRenamed) return {};
     const context = (fields: Fields) =>
       finish({
         ...without(isRenamed ? rename(fields, old.customer, shape.customer) : fields, removed),
-        ...Object.fromEntries(added.map((name) => [name, PERIOD_MS])),
+        ...added,
       });
     // The input of a charge is the whole context. It needs no conversion for a new field.
     if (!isRenamed && removed.length === 0) return { context };

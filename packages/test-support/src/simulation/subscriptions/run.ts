@@ -25,6 +25,7 @@ export const REQUIRED = [
     'a schedule stays in place',
     'a declared drop is erased',
     'a context fits its schema',
+    'a context fits its shape',
   ],
   ...['a key with another event is refused', 'a joining host aborts no charge', 'a charge gets its whole time'],
 ];
@@ -220,7 +221,7 @@ function expectLog({ world, logged }: BillingFleet, codes: readonly string[]): P
   return world.within(SETTLE_MS, 'whatever waits or is dropped is logged', problem);
 }
 
-/** The codes of which the log must have one after a mistake, if the machine has no schema. */
+/** The codes of which the log must have one after a mistake, if the machine has neither shapes nor a schema. */
 const SIGNS: Record<Mistake, readonly string[]> = {
   'forgotten field': ['ENTITY_PARKED'],
   'dropped field': ['CONTEXT_DROPPED'],
@@ -228,7 +229,7 @@ const SIGNS: Record<Mistake, readonly string[]> = {
   'partial context': ['CONTEXT_DROPPED', 'ENTITY_PARKED'],
 };
 
-/** A schema parks what a migration has spoilt. A field that was never stored may be that of a draft. */
+/** A schema parks what a migration has spoilt. It only warns of a field that was never stored. */
 const SIGNS_OF_SCHEMA: typeof SIGNS = {
   'forgotten field': ['MACHINE_CHANGED', 'ENTITY_PARKED'],
   'dropped field': ['ENTITY_PARKED'],
@@ -238,13 +239,14 @@ const SIGNS_OF_SCHEMA: typeof SIGNS = {
 /** Deploys a wrong migration, and then its repair. Some subscriptions may sleep through it. */
 async function makeMistake(stage: Stage, mistake: Mistake): Promise<void> {
   const { fleet, random } = stage;
+  const { hasShapes, hasSchema } = fleet.plan;
   const [wrong, repaired] = fleet.releases.addMistake(mistake);
   fleet.hasMistake = true;
   await deploy(stage, wrong);
   // A fixed delay does not read the forgotten field.
-  const isNoticed = fleet.plan.hasSchema || mistake !== 'forgotten field' || fleet.releases.shapeOf().form !== 'fixed';
-  if (isNoticed && random.chance(0.7)) {
-    await expectLog(fleet, (fleet.plan.hasSchema ? SIGNS_OF_SCHEMA : SIGNS)[mistake]);
+  const isRead = mistake !== 'forgotten field' || fleet.releases.shapeOf().form !== 'fixed';
+  if ((hasShapes || hasSchema || isRead) && random.chance(0.7)) {
+    await expectLog(fleet, hasShapes ? ['ENTITY_PARKED'] : (hasSchema ? SIGNS_OF_SCHEMA : SIGNS)[mistake]);
     await fleet.world.sleep(random.between(0, PERIOD_MS));
   }
   await deploy(stage, repaired);
