@@ -4,6 +4,7 @@ import { murmur3 } from '@synod/quorum/internal';
 import { createSystem, type System, systemClock } from '@synod/runtime';
 import type pg from 'pg';
 import { type OrderJobs, orderIdOf, orderMachine, raisePrices, SAMPLES, sampleOf } from './orders.ts';
+import { versions } from './orders.versions.ts';
 
 const SCHEMA = 'bench';
 
@@ -23,6 +24,8 @@ const open = (system: System, pool: pg.Pool, version: number) =>
     machine: orderMachine,
     fields: ({ context }) => ({ customer: context.customer }),
     version,
+    // Each round raises the version for new prices, which leave the shape as it is.
+    shapes: Object.fromEntries(Array.from({ length: version }, (_, at) => [at + 1, versions.shapes[1]])),
     migrate: Object.fromEntries(Array.from({ length: version - 1 }, (_, at) => [at + 1, { context: raisePrices }])),
   });
 

@@ -7,7 +7,7 @@ import { measureLoad } from '../../rounds.ts';
 import type { EntitiesBenchPlan } from '../measure.ts';
 import { answerOf } from '../subscribers.ts';
 import { PAGES } from './page.ts';
-import type { NewRun } from './server.ts';
+import type { NewRun } from './run.ts';
 
 const PARALLEL_JOINS = 100;
 const RUNS_PER_SECOND = 20;

@@ -8,12 +8,8 @@ import { serveEntities } from '@synod/entities/http';
 import { postgresStore } from '@synod/entities/postgres';
 import { createSystem } from '@synod/runtime';
 import pg from 'pg';
-import { setup } from 'xstate';
-
-export interface NewRun {
-  readonly id: string;
-  readonly owner: string;
-}
+import { type NewRun, runMachine } from './run.ts';
+import { versions } from './run.versions.ts';
 
 interface RunServer {
   readonly listener: RequestListener;
@@ -41,18 +37,14 @@ async function startPolled(): Promise<RunServer> {
 }
 
 async function startLive(): Promise<RunServer> {
-  const machine = setup({ types: { context: {} as NewRun, input: {} as NewRun } }).createMachine({
-    context: ({ input }) => input,
-    initial: 'open',
-    states: { open: {} },
-  });
   const system = await createSystem({ node: 'a' });
   const store = postgresStore(pool, { schema: 'pages' });
   const runs = await entities({
     system,
     store,
     name: 'run',
-    machine,
+    machine: runMachine,
+    ...versions,
     fields: ({ context }) => ({ owner: context.owner }),
   });
   const handler = serveEntities(runs, {

@@ -1,0 +1,28 @@
+// The versions of a stored machine. "npx synod shape" writes this module; commit it, and pass
+// ...versions to storedMachine, entities or spawn. You may edit the migrations and the defaults.
+// Machine: ./run.ts#runMachine
+import type { Migration } from 'synod';
+
+// Version 1
+
+export type ContextV1 = { id: string; owner: string };
+export type TypesV1 = { context: ContextV1; input: ContextV1; events: {}; actors: {} };
+
+const shapeV1 = {
+  id: '069ec24c',
+  states: { '': {}, open: {} },
+  events: [],
+  fields: { id: 'string', owner: 'string' },
+  defaults: {},
+};
+
+// The current version
+
+const migrate: Record<number, Migration> = {};
+
+export const versions = { version: 1, shapes: { 1: shapeV1 }, migrate };
+
+export type States = 'open';
+
+// The type check fails here if the machine has changed.
+export const isCurrent: import('synod').MatchesShape<typeof import('./run.ts')['runMachine'], TypesV1, States> = true;
