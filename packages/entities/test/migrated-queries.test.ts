@@ -18,6 +18,11 @@ function machineOf(config: object, ...paths: string[]): AnyStateMachine {
 const flat = (...names: string[]) =>
   machineOf({ initial: names[0], states: Object.fromEntries(names.map((name) => [name, {}])) }, ...names);
 
+/** The same chart, whose context is its input. */
+const holding = ({ config }: AnyStateMachine) => machineOf({ ...config, context: ({ input }: never) => input });
+
+const basketOrEmpty = ({ cents }: { cents: number }) => (cents > 0 ? 'basket' : 'empty');
+
 const fields = ({ context }: { context: { cents: number } }) => ({ cents: context.cents });
 
 async function put(orders: Entities, places: Record<string, string>): Promise<void> {
@@ -126,6 +131,47 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
     expect(await early()).toEqual(['1', '2']);
   });
 
+  test('follows the states that a function has chosen, also through a later rename', async () => {
+    const { deploy, logs } = await deployments(kind);
+    const old = await deploy(holding(flat('cart', 'paid')));
+    for (const [id, cents] of [100, 0, 100, 0].entries()) await old.get(`${id}`).create({ cents });
+    await old.get('3').send({ type: 'paid' });
+    const machine = holding(flat('bag', 'empty', 'paid'));
+    const migrate = { 1: { states: { cart: basketOrEmpty } }, 2: { states: { basket: 'bag' } } };
+    const orders = await deploy(machine, { version: 3, migrate });
+    expect([(await read(orders, { state: 'bag' })).ids, (await orders.count()).states]).toEqual([
+      ['0', '2'],
+      { bag: 2, empty: 1, paid: 1 },
+    ]);
+    await expectAgreement(orders, machine);
+    expect(logs).toEqual([]);
+  });
+
+  test('keeps the time of a state that a function has chosen, beside a later one of another region', async () => {
+    const { deploy } = await deployments(kind);
+    const regions = (...names: string[]) => {
+      const main = { initial: names[0], states: Object.fromEntries(names.map((name) => [name, {}])) };
+      const audit = { initial: 'open', states: { open: {}, seen: {} } };
+      return machineOf({ type: 'parallel', states: { main, audit } }, 'audit.seen');
+    };
+    const old = await deploy(regions('cart'));
+    const { updatedAt: enteredAt = 0 } = await old.get('1').create();
+    await vi.waitUntil(() => Date.now() > enteredAt + 2);
+    await old.get('1').send({ type: 'audit.seen' });
+    const states = { 'main.cart': (context: { cents: number }) => `main.${basketOrEmpty(context)}` };
+    const orders = await deploy(regions('empty', 'basket'), { version: 2, migrate: { 1: { states } } });
+    const early = async (state: string) => (await read(orders, { state, enteredBefore: enteredAt + 1 })).ids;
+    for (const migrated of [1, 0]) {
+      expect([await early('main.basket'), await early('main.empty'), await early('audit.seen')]).toEqual([
+        ['1'],
+        [],
+        [],
+      ]);
+      expect(await orders.count({ state: 'main.basket', enteredBefore: enteredAt + 1 })).toMatchObject({ total: 1 });
+      expect(await orders.migrateAll()).toMatchObject({ migrated });
+    }
+  });
+
   test('follows states into a parallel root, over several pages', async () => {
     const { deploy } = await deployments(kind);
     const places = Object.fromEntries(range(330).map((n) => [`${n}`, ['a', 'b', 'c'][n % 3] as string]));
@@ -212,6 +258,8 @@ test('beyond 1,000 unmigrated entities, only a field that has changed is compute
 test.each<[string, AnyStateMachine, Partial<EntitiesOptions>]>([
   ['an entry is missing', flat('bag', 'cart'), { version: 3, migrate: { 2: { states: { basket: 'bag' } } } }],
   ['a rename is missing', flat('bag'), { version: 2, migrate: { 1: {} } }],
+  ['a function chooses no state', flat('bag'), { version: 2, migrate: { 1: { states: { cart: () => 'bga' } } } }],
+  ['a function throws', flat('bag'), { version: 2, migrate: { 1: { states: { cart: (old) => old.items.kind } } } }],
 ])('a query by state fails if %s', async (_, machine, options) => {
   const { deploy } = await deployments('local');
   await put(await deploy(flat('cart')), { 1: 'cart' });

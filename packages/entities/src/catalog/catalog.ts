@@ -161,7 +161,11 @@ export function catalogOf(
     };
     const byState = onePerState(filters);
     const stateOf = ({ states }: EntitySummary) => byState.find(({ state }) => states.includes(state as string))?.state;
-    for await (const page of pages()) for (const row of page) yield plan.itemOf(row, stateOf(row));
+    // A served list shows snapshots, and not the columns.
+    const showsStoredStates = use === 'list' && filters[0].state === undefined && kindRows.map.mayChooseOrSettle;
+    for await (const page of pages())
+      for (const row of showsStoredStates ? await gaps.withRestoredStates(page, found) : page)
+        yield plan.itemOf(row, stateOf(row));
   }
 
   async function countRows(filters: readonly RowFilter[]): Promise<EntityCounts> {

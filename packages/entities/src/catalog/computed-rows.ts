@@ -3,7 +3,7 @@ import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow, EntitySummary } from '../contract/store.ts';
 import { callFields } from '../row/details.ts';
 import { entityStatusOf, stateIfReadable, statePathsOf, versionOf } from '../row/state.ts';
-import { viewOf } from '../row/view.ts';
+import { movedPathsOf, viewOf } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { type OnOmit, storedFieldOf, storedFieldsOf } from '../values/fields.ts';
@@ -79,16 +79,17 @@ function computedRowOf(
   const record = state.actor;
   const stranded = (obstacle: 'later' | 'unfit', hasUnknownStates: boolean) =>
     ({ row: withConfirmedFields(settings, stored, record), hasFields: false, obstacle, hasUnknownStates }) as const;
-  const { doubt } = map.fateOf(loaded);
+  const { doubt, isAsStored = false } = map.fateOf(loaded);
   if (version > settings.version) return stranded('later', doubt !== undefined);
-  const { actor, mismatch } = viewOf(settings, idOfRow(id), state.actor, state.dropped);
-  if (mismatch !== undefined) return stranded('unfit', doubt === 'unfit');
+  const { actor, mismatch, movedPaths } = viewOf(settings, idOfRow(id), state.actor, state.dropped);
+  if (mismatch !== undefined) return stranded('unfit', doubt === 'unfit' || isAsStored);
   const { createdAt, updatedAt, enteredAt = [], error } = state;
   const known = stored.details ?? ({ createdAt, updatedAt, enteredAt, version, error, fields: null } as EntityDetails);
   const current = { ...state, actor };
   const paths = statePathsOf(current);
   const latest = known.enteredAt.length > 0 ? Math.max(...known.enteredAt) : undefined;
-  const entries = paths.flatMap((path) => known.enteredAt[stored.states.indexOf(path)] ?? latest ?? []);
+  const origins = isAsStored ? (movedPaths ?? movedPathsOf(settings, idOfRow(id), state)) : stored.states;
+  const entries = paths.flatMap((path) => known.enteredAt[origins.indexOf(path)] ?? latest ?? []);
   const rowWith = (fields: EntityFields | null): EntitySummary => ({
     id,
     status: entityStatusOf(current),

@@ -180,12 +180,28 @@ export class QueryGaps {
     const { census } = this.#rows;
     if (search.names.length === 0) {
       for (const filter of onePerState(search.filters))
-        if (await census.doubtsOf(filter, search.use === 'count')) return this.#findIn(this.#outdated.doubtful, search);
+        if ((await census.doubtsOf(filter, search.use === 'count')) || (await this.#mayHaveEnded(filter)))
+          return this.#findIn(this.#outdated.doubtful, search);
     } else if (this.#settings.fields) await this.#findIn(this.#outdated.earlier, search);
     else if ((await census.groupsWith(this.#isEarlier, true)).length > 0)
       throw incompleteError(
         `This instance cannot select the entities "${this.#settings.name}" by a field, because some have the fields of an earlier version; give it the option fields of the hosts, or call migrateAll().`,
       );
+  }
+
+  /** Whether the migration of some rows may end them, so that their stored status misleads a filter. */
+  async #mayHaveEnded({ status }: RowFilter): Promise<boolean> {
+    const { census, map } = this.#rows;
+    if ((status !== 'active' && status !== 'done') || !map.mayChooseOrSettle) return false;
+    return (await census.groupsWith((group) => group.status !== 'done' && !!map.fateOf(group).isAsStored)).length > 0;
+  }
+
+  /** Computes the rows of a page whose states only their restore can tell. A list without conditions has no gaps. */
+  async withRestoredStates(page: readonly EntitySummary[], { ids }: Gaps): Promise<readonly EntitySummary[]> {
+    const open = page.filter((row) => !ids.has(row.id) && this.#rows.map.fateOf(row).isAsStored);
+    if (open.length === 0) return page;
+    const computed = new Map((await this.#computed(open)).map(({ row }) => [row.id, row]));
+    return page.map((row) => ({ ...row, ...computed.get(row.id) }));
   }
 
   async #findIn(rows: OutdatedRows, search: Search): Promise<void> {

@@ -24,6 +24,8 @@ interface StateFate {
   readonly origins?: readonly number[];
   /** `unfit`: the restore will fail. `open`: only the restore can tell the states. */
   readonly doubt?: 'unfit' | 'open' | undefined;
+  /** Set if `states` are the stored ones, because a function chooses a state, or a parallel state is done. */
+  readonly isAsStored?: boolean;
 }
 
 /** Parallel states can have any number of combinations. */
@@ -70,6 +72,11 @@ export class StateMap {
 
   get renamesStates(): boolean {
     return Object.values(this.#settings.migrate ?? {}).some(({ states }) => states);
+  }
+
+  /** Whether the fate of any row can be `isAsStored`. */
+  get mayChooseOrSettle(): boolean {
+    return this.renamesStates || this.#settings.machine.root.type === 'parallel';
   }
 
   /** Whether only another version of the machine can have `state`. */
@@ -154,13 +161,15 @@ export class StateMap {
       const value = Object.fromEntries(leaves.map((leaf) => [leaf, {}]));
       const snapshot = { value, status: isDone ? 'done' : 'active' } as ActorRecord['snapshot'];
       const fitting = { machine, migrations, snapshot, isOld: false, isMigrated: true };
-      if (isChosen(leaves, migrations)) return { states, doubt: 'open' };
+      const asStored = { states, doubt: 'open', isAsStored: true } as const;
+      if (isChosen(leaves, migrations)) return asStored;
       const active = migrateStateValue(fitting);
+      if (finishedStatesOf(fitting, leaves, active).length > 0) return asStored;
       const paths = pathsOfValue(snapshot.value);
       const moved = states.map((path) => migrations.reduce(migratedStatePath, path));
-      const mayLeave =
-        finishedStatesOf(fitting, leaves, active).length > 0 ||
-        active.some(({ always }) => always?.some(({ target }) => target?.some((to) => !active.includes(to))));
+      const mayLeave = active.some(({ always }) =>
+        always?.some(({ target }) => target?.some((to) => !active.includes(to))),
+      );
       return {
         states: paths,
         origins: paths.map((path) => moved.indexOf(path)),

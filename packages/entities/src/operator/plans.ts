@@ -68,7 +68,7 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const { row, now, by, settings } = context;
   const isStep = cause !== 'start';
   const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
-  stampTimes(draft, before, now, cause === 'resumed', settings);
+  stampTimes(draft, before, now, cause === 'resumed', settings, row.id);
   const storedNames = before.history?.redact.filter((name) => !settings || !isExemption(name)) ?? [];
   const rules = {
     historyMs: settings?.historyMs || (hasGap(before) ? 0 : (before.history?.historyMs ?? 0)),

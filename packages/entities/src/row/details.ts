@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SynodError } from '@synod/protocol';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
-import { type ActorRecord, migratedStatePath, traitsByKey, type Versions } from '@synod/statechart/internal/host';
+import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -14,7 +14,7 @@ import { marksOf } from './marks.ts';
 import { hasGap, newSecretNames } from './recording.ts';
 import { wakeColumnOf } from './retention.ts';
 import { type EntityDraft, type EntityState, stateIfReadable, statePathsOf, versionOf } from './state.ts';
-import { type EntityView, isOutdated, silentView, viewOf } from './view.ts';
+import { type EntityView, isOutdated, movedPathsOf, silentView, viewOf } from './view.ts';
 
 // The columns for queries, and the times from which they are made.
 
@@ -27,7 +27,8 @@ export function stampTimes(
   before: EntityState,
   now: number,
   isChange: boolean,
-  versions?: Versions,
+  settings?: EntitySettings,
+  rowId = '',
 ): void {
   const known = before.actor ? before.enteredAt : undefined;
   const at = Math.floor(now);
@@ -35,10 +36,8 @@ export function stampTimes(
   draft.updatedAt = isChange || !known ? at : before.updatedAt;
   draft.enteredAt = known;
   if (known && before.actor?.snapshot.value === draft.actor?.snapshot.value) return;
-  let paths = statePathsOf(before);
-  if (versions?.migrate && versionOf(before.actor) < versionOf(draft.actor))
-    for (const [from, migration] of Object.entries(versions.migrate))
-      if (Number(from) >= versionOf(before.actor)) paths = paths.map((path) => migratedStatePath(path, migration));
+  const isMigrated = settings?.migrate && versionOf(before.actor) < versionOf(draft.actor);
+  const paths = isMigrated ? movedPathsOf(settings, idOfRow(rowId), before) : statePathsOf(before);
   const added = isChange || !known?.length ? at : Math.max(...known);
   draft.enteredAt = statePathsOf(draft).map((path) => known?.[paths.indexOf(path)] ?? added);
 }

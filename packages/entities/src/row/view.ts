@@ -1,4 +1,4 @@
-import { describeError } from '@synod/statechart/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
@@ -6,6 +6,8 @@ import {
   type DroppedFields,
   inRealTime,
   listsOtherFields,
+  type Migration,
+  migratedStatePath,
   type RestoreResult,
   restoreActor,
   saveActor,
@@ -16,7 +18,7 @@ import type { EntitySettings } from '../settings/settings.ts';
 import { entityActorName } from '../values/ids.ts';
 import { droppedOf } from './dropped.ts';
 import { readableRangeOf } from './readable.ts';
-import { type EntityState, versionOf } from './state.ts';
+import { type EntityState, pathsOfValue, versionOf } from './state.ts';
 import { storedSnapshotOf } from './stored-snapshot.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
@@ -33,6 +35,8 @@ export interface EntityView {
   /** Whether it has effects, or sets a timer in a new child or a new state. Only a stored step can start these. */
   readonly startsWork?: boolean;
   readonly gainedStarts?: NonNullable<ActorRecord['gained']>['starts'];
+  /** The new path of each stored state. Set if a migration has a function in `states`. */
+  readonly movedPaths?: readonly string[] | undefined;
   /** Why the record does not fit the machine. */
   readonly mismatch?: unknown;
 }
@@ -54,6 +58,27 @@ export function isOutdated(settings: EntitySettings, actor: ActorRecord): boolea
   if (actor.gained || hasFormerFields(settings, actor)) return true;
   const initial: unknown = machine.config.context;
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
+}
+
+/** The migrations that a record needs. */
+const migrationsOf = ({ migrate = {} }: EntitySettings, record: ActorRecord): Migration[] =>
+  Object.entries(migrate).flatMap(([from, migration]) => (Number(from) >= versionOf(record) ? migration : []));
+
+const choosesStates = ({ states = {} }: Migration): boolean =>
+  Object.values(states).some((moved) => typeof moved === 'function');
+
+/** A function that the restore has not needed may throw. */
+const pathsAfter = (migrations: readonly Migration[], record: ActorRecord): string[] =>
+  pathsOfValue(record.snapshot.value).map(
+    (path) => unlessThrown(() => migrations.reduce(migratedStatePath, path)) ?? path,
+  );
+
+/** The path that each stored state of an entity has after its migrations. */
+export function movedPathsOf(settings: EntitySettings, id: string, { actor, dropped }: EntityState): readonly string[] {
+  if (!actor) return [];
+  const migrations = migrationsOf(settings, actor);
+  const chosen = migrations.some(choosesStates) ? silentView(settings, id, actor, dropped).movedPaths : undefined;
+  return chosen ?? pathsAfter(migrations, actor);
 }
 
 /** Restores a record without a word in the log. `onRestored` gets the result if the record fits. */
@@ -85,7 +110,9 @@ export function silentView(
     const known = new Set<object>(restored.timers);
     const startsWork = hasEffects || restored.actor.timers.some((timer) => !known.has(timer));
     const gainedStarts = [...restored.gainedStarts];
-    return { actor, dropped: restored.contexts?.kept, hasChanged, hasEffects, startsWork, gainedStarts };
+    const hasChoice = migrationsOf(settings, record).some(choosesStates);
+    const movedPaths = hasChoice ? pathsAfter(restored.migrationsAt([]), record) : undefined;
+    return { actor, dropped: restored.contexts?.kept, hasChanged, hasEffects, startsWork, gainedStarts, movedPaths };
   } catch (error) {
     return { actor: record, mismatch: error ?? new Error('its machine has thrown') };
   }

@@ -150,7 +150,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   const before = row.state;
   const isFirst = !cause?.state;
   const origin = migrated ? draftOf(before, { actor: migrated }) : before;
-  if (migrated) stampTimes(origin, before, now, false, row.host.context);
+  if (migrated) stampTimes(origin, before, now, false, row.host.context, row.id);
   const state = draftOf(before);
   state.revision++;
   state.actor = effects.record;
@@ -161,7 +161,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   if (input.kinds > 1 || before.kinds) state.kinds = input.kinds;
   if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
-  stampTimes(state, origin, now, isChange && !effects.isRestore, row.host.context);
+  stampTimes(state, origin, now, isChange && !effects.isRestore, row.host.context, row.id);
   if (cause?.imported && !before.actor) markImport(state, cause.imported, effects.isRestore, now);
   // The step of a refused event also stores what a restore or a migration has changed.
   const isSame = !isChange && !effects.isRestore && createPatch(before.actor, state.actor, true) === undefined;
@@ -216,7 +216,7 @@ export function changeStep(
   const state = draftOf(row.state, change);
   state.revision++;
   if (request) recordRequest(state, request, now, true);
-  stampTimes(state, row.state, now, entry?.kind !== 'migrated', row.host.context);
+  stampTimes(state, row.state, now, entry?.kind !== 'migrated', row.host.context, row.id);
   const answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
   return { ...stepTo(row, state, now, entry && { entry }), answers };
 }
