@@ -8,6 +8,7 @@ import {
   isLacking,
   listsOtherFields,
   StorageDecoder,
+  withDefaultsOf,
   withoutPaths,
 } from '@synod/statechart/internal/host';
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
@@ -57,15 +58,22 @@ function lacksFields(settings: EntitySettings, context: unknown): boolean {
   return Object.keys(fields).some((name) => fields[name] !== 'optional' && !(name in Object(context)));
 }
 
+/** A new default keeps the version, so during a deployment the owner may still have a shape without it. */
+function withOwnDefaults(settings: EntitySettings, stored: StoredSnapshot, context: unknown): unknown {
+  const shape = currentShapeOf(settings);
+  if (!shape || stored.shape === shape.id || stored.readable?.[0] !== settings.version) return context;
+  return stored.error !== undefined && isMismatch(stored.error) ? context : withDefaultsOf([shape])(0, context);
+}
+
 /**
  * Returns a context without the fields that later versions have added, or `TOO_NEW` if this instance cannot read it.
  * No restore has verified `adds` for an entity that a later version has created. So this checks that the context still
  * has the fields with which the machine begins.
  */
-function readableContext(settings: EntitySettings, { readable }: StoredSnapshot, context: unknown): unknown {
-  const added = readable ? pathsAddedAfter(settings, readable) : [];
+function readableContext(settings: EntitySettings, stored: StoredSnapshot, context: unknown): unknown {
+  const added = stored.readable ? pathsAddedAfter(settings, stored.readable) : [];
   if (!added) return TOO_NEW;
-  if (added.length === 0) return context;
+  if (added.length === 0) return withOwnDefaults(settings, stored, context);
   const rest = withoutPaths(context, added) as object;
   return lacksFields(settings, rest) ? TOO_NEW : rest;
 }

@@ -1,6 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { checkOptions, describeError } from '@synod/statechart/internal';
+import { checkShape } from '@synod/statechart/internal/host';
 import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntitiesOptions } from '../api/types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
@@ -117,6 +118,8 @@ export async function migrateStored(kind: StoredKind, app: Omit<EntitiesOptions,
   const { name, access, opened } = kind;
   checkOptions('entities', app as EntitiesOptions, ENTITIES_OPTIONS);
   const settings = readEntitySettings({ ...app, system: access.system, peers: undefined, url: null });
+  // The command's own system may have no storage, but the rows are in a database.
+  checkShape(app.machine, app, true);
   const { version } = settings;
   const { hosts = [], versions = [version] } = (await access.deployment?.(name)) ?? {};
   const other = hosts.find((host) => host.version !== version);

@@ -216,6 +216,8 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly runs?: readonly (readonly [run: string, actor: string])[] | undefined;
   readonly outcome?: StoredOutcome | undefined;
   readonly readable?: ReadableRange;
+  /** The id of the shape that the context fits. */
+  readonly shape?: string | undefined;
   /** The root's entries in the record's `outlines` and `initialFields`. */
   readonly outline?: readonly string[] | undefined;
   readonly initialFields?: readonly string[] | undefined;

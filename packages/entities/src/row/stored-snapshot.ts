@@ -30,6 +30,7 @@ export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): S
     runs,
     outcome,
     readable,
+    shape: state.actor.shape,
     outline: state.actor.outlines?.[''],
     initialFields: state.actor.initialFields?.[''],
   };

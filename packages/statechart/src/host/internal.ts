@@ -15,7 +15,7 @@ export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { dropFinishedChildren } from './finished-children.ts';
-export { CONTEXT_MISFIT, isLacking } from './fit-context.ts';
+export { CONTEXT_MISFIT, isLacking, withDefaultsOf } from './fit-context.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
