@@ -54,6 +54,7 @@ const HOSTS: Record<string, (machine: AnyStateMachine, system: System) => Promis
     const rows = new Map<unknown, never>();
     const stored = storedMachine({
       machine,
+      uncheckedShape: true,
       load: (id) => rows.get(id),
       save: (id, { snapshot }) => !!rows.set(id, { snapshot, revision: 1 } as never),
     });

@@ -35,7 +35,7 @@ export async function deployments(kind: string) {
     const transport = createMemoryNetwork().transport();
     system = await createSystem({ node: 'a', clock, storage, transport, log: (entry) => logs.push(entry) });
     const store = pool ? postgresStore(pool) : kind === 'replicated' ? replicatedStore({ peers: [], raft }) : undefined;
-    const common = { system, store, shards: 2 };
+    const common = { system, store, shards: 2, uncheckedShape: true };
     return (machine: AnyStateMachine, options: Partial<EntitiesOptions> = {}) =>
       entities({ ...common, name: machine.id, machine, ...options });
   }

@@ -64,7 +64,7 @@ async function stored(context: object, common: Partial<EntitiesOptions> = {}) {
       const migrate = Object.fromEntries(migrations.map((each, at) => [at + 1, each]));
       const options = { name: 'plan', machine, store, shards: 1, version: migrations.length + 1, migrate, ...common };
       const system = await app.start();
-      const kind = await entities({ system, ...options });
+      const kind = await entities({ system, uncheckedShape: true, ...options });
       return { system, kind, ann: kind.get('ann') };
     },
     async pass(days: number) {

@@ -246,7 +246,7 @@ test('refuses bad options and a store without history, and notes the steps that 
     isExclusive: true,
     open: async (options) => Object.assign(await localStore().open(options), parts),
   });
-  const options = { system, name: 'claim', machine: claim, historyMs: HOUR };
+  const options = { system, name: 'claim', machine: claim, historyMs: HOUR, uncheckedShape: true };
   for (const bad of [{ historyMs: -1 }, { keepDoneMs: '1d' }, { fields: ['total'] }, { redact: 'iban' }] as object[])
     await expect(entities({ ...options, ...bad })).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
   await expect(entities({ ...options, store: storeWith({ history: undefined }) })).rejects.toThrow('method history');

@@ -69,7 +69,8 @@ function storedRow(test: TestInstances, machine: AnyStateMachine, options: Parti
     return true;
   };
   const now = () => nowOf(test);
-  return { row, api: storedMachine({ machine, load: () => row, save, now, onError() {}, ...options }) };
+  const common = { load: () => row, save, now, onError() {}, uncheckedShape: true };
+  return { row, api: storedMachine({ ...common, machine, ...options }) };
 }
 
 const nowOf = ({ clock }: TestInstances): number => clock.wall?.() ?? Number.NaN;
@@ -199,7 +200,7 @@ describe('createFrom', () => {
   });
 
   it('refuses a row without a version if there are migrations, also from a script that knows of none', async () => {
-    const { test, order } = await begin(orderOf(), { version: 2, migrate: { 1: {} } });
+    const { test, order } = await begin(orderOf(), { version: 2, migrate: { 1: { context: Object } } });
     const script = (await test.open('script', orderOf(), { host: false })).get('1');
     for (const entity of [order, script])
       await expect(test.settle(entity.createFrom(plainRow()))).rejects.toMatchObject({

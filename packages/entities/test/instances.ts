@@ -62,7 +62,8 @@ export class TestInstances extends VirtualTime {
   ): Promise<EntitiesApi<M>> {
     if (!this.#running.has(node)) await this.start(node);
     const system = this.nodes.system(node);
-    return this.settle(entities({ system, name: machine.id, machine, shards: 16, store: this.#store, ...options }));
+    const common = { system, shards: 16, store: this.#store, uncheckedShape: true };
+    return this.settle(entities({ ...common, name: machine.id, machine, ...options }));
   }
 
   async kill(node: string): Promise<void> {

@@ -13,7 +13,7 @@ const FORMATS = [
 
 /** A migration converts or renames these fields, or their parts. */
 const MIGRATED = {
-  ActorRecord: 'machineVersion snapshot timers schedules traits initialFields inputReads',
+  ActorRecord: 'machineVersion snapshot timers schedules traits shape outlines initialFields',
   ScheduleRecord: 'source name',
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',

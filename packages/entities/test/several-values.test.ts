@@ -32,7 +32,8 @@ const TEAMS = ['red', 'green'];
 /** Two of five jobs belong to one of `TEAMS`. */
 async function openJobs(store: EntityStore, count: number) {
   const fields = ({ context }: { context: Job }) => context;
-  const jobs = await entities({ system: await startStoreSystem(), name: 'job', machine, store, shards: 2, fields });
+  const system = await startStoreSystem();
+  const jobs = await entities({ system, name: 'job', machine, uncheckedShape: true, store, shards: 2, fields });
   const create = (at: number) => jobs.get(`${at}`).create({ team: TEAMS[at % 5] ?? 'blue', rank: at % 7 });
   await Promise.all(range(count).map(create));
   async function read(query: EntityListQuery, limit = Infinity) {

@@ -91,7 +91,7 @@ async function start(options: Partial<EntitiesOptions<typeof machine>> = {}, url
   const store = postgresStore(postgresPool(url));
   const system = await createSystem({ node: 'a', log: (entry) => logs.push(entry) });
   onTestFinished(() => system.shutdown());
-  const lists = await entities({ system, name: 'list', machine, store, shards: 4, ...options });
+  const lists = await entities({ system, name: 'list', machine, uncheckedShape: true, store, shards: 4, ...options });
   const itemsOf = async (id: string) => (await lists.get(id).getSnapshot())?.context.items;
   return { system, store, lists, logs, itemsOf, sender: sqlSender(lists), kept: () => all(lists.keptMessages.list()) };
 }

@@ -183,7 +183,7 @@ function testViews(): void {
     });
     const pool = postgresPool(server.url, { idleTimeoutMillis: 100 });
     const options = { system: await startStoreSystem(), store: postgresStore(pool), name: 'claim', historyMs: 1e9 };
-    const claims = await entities({ ...options, machine, fields: ({ context }) => context });
+    const claims = await entities({ ...options, machine, uncheckedShape: true, fields: ({ context }) => context });
     for (const total of [15, 16, 17]) await claims.get(`${total}`).create({ country: 'UK', total });
     for (const by of ['ann', 'bob']) await claims.get('17').send({ type: 'APPROVE' }, { by });
     expect((await admin.query(sums)).rows).toEqual([{ country: 'UK', total: '31' }]);
