@@ -115,18 +115,14 @@ const namesOf = ({ states = {}, ids = {}, delays = {}, children = {}, actors = {
 /** Returns why a record would not restore whatever its values are: a state, a timer or a child does not fit. */
 export function structuralFailureOf({ machine, version, migrate = {} }: Release, record: ActorRecord) {
   const names = Object.entries(migrate).map(([from, each]) => [from, namesOf(each)]);
+  // With shapes that declare nothing, no context is judged.
+  const versions = { version, migrate: Object.fromEntries(names), shapes: {} };
   let isCreated = false;
   const inspect = () => {
     isCreated = true;
   };
   try {
-    restoreActor(
-      machine.id,
-      machine,
-      record,
-      { version, migrate: Object.fromEntries(names) },
-      { ...IDLE_HOST, inspect },
-    );
+    restoreActor(machine.id, machine, record, versions, { ...IDLE_HOST, inspect });
     return undefined;
   } catch (error) {
     // Once the actor is created, the restore runs the machine's functions on its values.

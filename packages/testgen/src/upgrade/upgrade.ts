@@ -12,6 +12,8 @@ import {
   type ActorTree,
   checkShape,
   checkVersions,
+  currentShapeOf,
+  type MachineShape,
   type Migration,
   saveActor,
   unknownNames,
@@ -27,7 +29,7 @@ import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
 import { reachable } from './reachable.ts';
-import { releaseBefore, restorerOf, upgradeFailed } from './restore.ts';
+import { type Release, releaseBefore, restorerOf, upgradeFailed } from './restore.ts';
 import { checkRowUpgrade, type RowUpgradeOptions, type RowUpgradeReport } from './rows.ts';
 import { UnmatchedNames } from './unmatched.ts';
 
@@ -149,7 +151,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
     }
     let record: ActorRecord | undefined;
     try {
-      record = saveActor(before.id, treeOf(open), old);
+      record = recordOf(old, open, reached.isGenerated);
       const result = restore(record);
       for (const each of result.restored.added) added.add(each);
       for (const each of result.unconverted) unconverted.add(each);
@@ -201,6 +203,29 @@ const restingStates = (machine: AnyStateMachine, isChild: boolean): readonly str
   restingLeaves(chartIndexOf(machine).root)
     .filter(({ state, parent }) => parent && (state.kind !== 'final' || !(isChild || parent.parent)))
     .map(relativeStateName);
+
+/** The record that the old release would store. */
+function recordOf(old: Release, state: ActorTreeState, isGenerated: boolean): ActorRecord {
+  const record = saveActor(old.machine.id, treeOf(state), old);
+  const shape = currentShapeOf(old);
+  // The old machine may be older than the shape of its version, so a restore must not trust the record's id.
+  return shape
+    ? { ...record, shape: 'earlier', ...(isGenerated && { snapshot: withFields(record.snapshot, shape) }) }
+    : record;
+}
+
+/** A generated input may lack fields that each real one has. Here they are undefined, which fits any type. */
+function withFields(snapshot: ActorRecord['snapshot'], shape: MachineShape | undefined): ActorRecord['snapshot'] {
+  if (!shape || !snapshot.children) return snapshot;
+  const { fields, defaults } = shape;
+  const required = Object.keys(fields).filter((name) => fields[name] !== 'optional' && !Object.hasOwn(defaults, name));
+  const children = Object.entries(snapshot.children).map(([id, child]) => [
+    id,
+    { ...child, snapshot: withFields(child.snapshot, shape.children?.[child.src]) },
+  ]);
+  const context = { ...Object.fromEntries(required.map((name) => [name, undefined])), ...snapshot.context };
+  return { ...snapshot, context, children: Object.fromEntries(children) };
+}
 
 function treeOf({ actors, timers }: ActorTreeState): ActorTree {
   const tree = {
