@@ -22,9 +22,6 @@ async function open(machine: AnyStateMachine, options: object = { historyMs: 60_
   return entities({ system, name: 'claim', machine, ...options });
 }
 
-/** The machines take their context from the input. */
-const inputs = [{}];
-
 const effects: string[] = [];
 const claimWith = ({ role = 'manager', paying = 'paying', delay = 1, fee = 0 } = {}): AnyStateMachine =>
   createMachine({
@@ -62,14 +59,11 @@ it('repeats events, results and timers across a migration, without effects or wr
   effects.length = 0;
   const migrate = { 1: { states: { paying: 'sending' }, delays: { 1: 9 } } };
   const renamed = claimWith({ paying: 'sending', delay: 9 });
-  expect(await checkUpgrade(claimWith(), renamed, { version: 2, migrate, entities: claims, inputs })).toMatchObject({
+  expect(await checkUpgrade(claimWith(), renamed, { version: 2, migrate, entities: claims })).toMatchObject({
     ...{ entities: 1, withHistory: 1, senders: ['claim'], different: [], unchecked: [] },
     steps: { same: 5 },
   });
-  const { different } = await checkUpgrade(claimWith(), claimWith({ role: 'clerk', fee: 1 }), {
-    entities: claims,
-    inputs,
-  });
+  const { different } = await checkUpgrade(claimWith(), claimWith({ role: 'clerk', fee: 1 }), { entities: claims });
   expect(different).toMatchObject([
     { cause: 'APPROVE was refused, and would be taken', ids: ['1'], example: { sequence: 2 } },
     { cause: 'APPROVE was taken, and would be refused' },
@@ -114,10 +108,7 @@ it.each<[string, object, object, string]>([
   await locks.get('1').create({ password: 'first' });
   await Promise.allSettled([locks.get('1').send({ type: 'GO', password: 'second' })]);
   await locks.get('1').send({ type: 'OTHER' });
-  const { steps, different, unchecked } = await checkUpgrade(lockWith(old), lockWith(next), {
-    entities: locks,
-    inputs,
-  });
+  const { steps, different, unchecked } = await checkUpgrade(lockWith(old), lockWith(next), { entities: locks });
   expect([...different, ...unchecked].map(({ cause }) => cause).join() || 'same').toContain(expected);
   expect(steps.same).toBe(expected === 'same' ? 3 : 2);
 });
@@ -125,14 +116,14 @@ it.each<[string, object, object, string]>([
 it('groups the entities that would not restore, and can be cancelled', async () => {
   const old = lockWith({ target: 'b' });
   const locks = await open(old, {});
-  await expect(checkUpgrade(old, old, { entities: locks, inputs })).rejects.toMatchObject({
+  await expect(checkUpgrade(old, old, { entities: locks })).rejects.toMatchObject({
     code: 'UPGRADE_UNCHECKED',
   });
   await expect(checkUpgrade(old, old, { entities: undefined as never })).rejects.toThrow('"entities" is invalid');
   await Promise.all(Array.from({ length: 102 }, (_, id) => locks.get(`${id}`).create({})));
   for (const id of ['0', '99']) await locks.get(id).send({ type: 'GO' });
   await expect(
-    checkUpgrade(old, createMachine({ initial: 'a', states: { a: {} } }), { entities: locks, inputs }),
+    checkUpgrade(old, createMachine({ initial: 'a', states: { a: {} } }), { entities: locks }),
   ).rejects.toMatchObject({
     code: 'UPGRADE_FAILED',
     details: { report: { entities: 102, withHistory: 0, unrestorable: [{ count: 2, ids: ['0', '99'] }] } },
@@ -171,7 +162,7 @@ it.each([
   await locks.get('1').create({});
   await locks.get('1').send({ type: 'GO' });
   const migrate = { 1: { context: ({ n }: { n: number }) => ({ n: n * 100 }) } };
-  const { different, unchecked } = await checkUpgrade(old, next, { version: 2, migrate, entities: locks, inputs });
+  const { different, unchecked } = await checkUpgrade(old, next, { version: 2, migrate, entities: locks });
   expect([different[0]?.example?.detail, unchecked]).toEqual([detail, []]);
 });
 
@@ -180,7 +171,7 @@ it('finds a difference in a renamed state', async () => {
   await claims.get('1').create({});
   await claims.get('1').send({ type: 'APPROVE' }, { by: 'manager' });
   await claims.get('1').waitFor(({ status }) => status === 'done', { timeoutMs: 20_000 });
-  const options = { version: 2, migrate: { 1: { states: { paying: 'sending' } } }, entities: claims, inputs };
+  const options = { version: 2, migrate: { 1: { states: { paying: 'sending' } } }, entities: claims };
   const { steps } = await checkUpgrade(claimWith(), claimWith({ paying: 'sending', fee: 1 }), options);
   expect(steps).toMatchObject({ different: 1, unchecked: 0 });
 });
@@ -195,9 +186,7 @@ it.each<[string, (context: Args['context']) => unknown, string]>([
   const locks = await open(lock, { redact: ['bank'] });
   await locks.get('1').create({ password: 'LEAK'.repeat(20), bank: { number: 'LEAK' } });
   const migrate = { 1: { context: (old: Args['context']) => ({ ...old, n: read(old) }) } };
-  const error = await checkUpgrade(lock, lock, { version: 2, migrate, entities: locks, inputs }).catch(
-    (thrown) => thrown,
-  );
+  const error = await checkUpgrade(lock, lock, { version: 2, migrate, entities: locks }).catch((thrown) => thrown);
   expect(error.message).toContain(expected);
   expect(error.stack + JSON.stringify(error.details)).not.toContain('LEAK');
 });
@@ -220,7 +209,6 @@ it('lists the values that a migration leaves unconverted, and repeats steps with
       version: 2,
       migrate: { 1: { context: cents, ...rest } },
       entities: claims,
-      inputs,
     });
   expect((await check({})).unconverted).toMatchObject([
     { cause: 'the input of "charge"' },
@@ -229,7 +217,7 @@ it('lists the values that a migration leaves unconverted, and repeats steps with
   const complete = await check({ input: cents, events: { ADD: cents }, actors: { charge: { input: cents } } });
   expect(complete).toMatchObject({ unconverted: [], steps: { same: 2 } });
   const migrate = { 1: { context: cents }, 2: { events: { ADD: Object }, actors: { charge: { input: Object } } } };
-  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims, inputs });
+  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims });
   expect(later.unconverted).toMatchObject([
     { cause: 'the context of the machine' },
     { cause: 'the input of "charge"' },
@@ -251,13 +239,12 @@ it('checks the unsent and kept messages in both directions', async () => {
       version: 2,
       migrate: { 1: { context: Object, events } },
       entities: claims,
-      inputs,
     });
   const [unsent, kept] = ['closed', 'claim'].map((to) => ({ cause: `the message ADD to "${to}"`, ids: ['2'] }));
   expect((await check()).unconverted).toMatchObject([unsent, kept]);
   expect((await check({ ADD: Object })).unconverted).toMatchObject([unsent]);
   const migrate = { 1: { context: Object }, 2: { context: Object, events: { ADD: Object } } };
-  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims, inputs });
+  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims });
   expect(later.unconverted).toMatchObject([unsent, kept]);
   await expect(check({ ADD() {} })).rejects.toThrow('cannot be migrated from version 1');
 });

@@ -3,10 +3,11 @@
 import { entities } from '@synod/entities';
 import { deadline } from '@synod/protocol';
 import { createMemoryStorage, createSystem, createVirtualClock, type Migration } from '@synod/runtime';
+import { shapeOf } from '@synod/test-support/shapes';
 import { checkUpgrade } from '@synod/testgen';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type AnyStateMachine, assign, cancel, createActor, enqueueActions, raise, sendTo, setup } from 'xstate';
+import { type AnyStateMachine, cancel, createActor, enqueueActions, raise, sendTo, setup } from 'xstate';
 
 const DAY = 86_400_000;
 const END = Date.parse('2100-01-01');
@@ -128,23 +129,6 @@ it('dropped has a field that a repair does not put back', async () => {
 describe('unconverted', () => {
   const holding = (context: object, options = {}): AnyStateMachine => setup(options).createMachine({ context });
   const before = holding({ total: 9 });
-  const total = 'the context field "total", which the new machine lacks';
-
-  it.each<[string, object, Migration, string[]]>([
-    ['is removed', {}, {}, [total]],
-    ['is converted', { sum: 0 }, { context: (old) => ({ sum: old.total }) }, []],
-    ['is copied', { sum: 0 }, { context: (old) => ({ ...old, sum: old.total }) }, []],
-    ['begins as undefined', { total: undefined, sum: 0 }, {}, []],
-  ])('judges a field that %s', async (_, context, migration, expected) => {
-    expect(await listed('unconverted', before, holding(context), migration)).toEqual(expected);
-  });
-
-  it('has a removed field of a child machine', async () => {
-    const parent = (child: AnyStateMachine) => chart({}, { invoke: { src: 'child' } }, { actors: { child } });
-    expect(await listed('unconverted', parent(before), parent(holding({})), {})).toEqual([
-      'the context field "total" of "child", which the new machine lacks',
-    ]);
-  });
 
   it('has a stored value that only the new schema refuses', async () => {
     const strict = holding({ total: 9 }, { schemas: { context: v.object({ total: v.literal(10) }) } });
@@ -155,112 +139,41 @@ describe('unconverted', () => {
 
 describe('a renamed field', () => {
   const holding = (context: object): AnyStateMachine => setup({}).createMachine({ context });
-  const needingInput = (field: string) =>
-    holding(({ input = {} }) => (typeof input === 'object' ? { [field]: Object(input).total } : JSON.parse('{')));
 
-  it.each<[string, AnyStateMachine, AnyStateMachine, Migration]>([
-    ['without a conversion', holding({ total: 9 }), holding({ sum: 0 }), {}],
-    [
-      'beside a conversion',
-      holding({ total: 9 }),
-      holding({ sum: 0, tax: 0 }),
-      { context: (old) => ({ ...old, tax: 1 }) },
-    ],
-    ['that only a real input shows', needingInput('total'), needingInput('sum'), {}],
-  ])('%s fails both kinds of check', async (_, before, after, migration) => {
-    const text = '"total" has gone, and "sum" has appeared';
+  it.each<[string, object, Migration]>([
+    ['without a conversion', { sum: 0 }, {}],
+    ['beside a conversion', { sum: 0, tax: 0 }, { context: (old) => ({ ...old, tax: 1 }) }],
+  ])('%s fails both kinds of check', async (_, context, migration) => {
+    const before = holding({ total: 9 });
+    const after = holding(context);
+    const text = 'the new field "sum", which may be a new name for "total"';
     expect(() => checkUpgrade(before, after, by(migration))).toThrow(text);
     const { kind } = await open(before);
     await expect(checkUpgrade(before, after, { ...by(migration), entities: kind })).rejects.toThrow(text);
   });
 
-  it('fails if it is nested, also where only a real input shows it', async () => {
-    const nested = (field: string) =>
-      holding(({ input = {} }) => (typeof input === 'object' ? { settings: { [field]: true } } : JSON.parse('{')));
-    const text = '"settings.hidden" has gone, and "settings.isPrivate" has appeared';
+  it('fails if it is nested', async () => {
+    const nested = (field: string) => holding({ settings: { [field]: true } });
+    const text = 'lacks the field "settings.isPrivate"';
     expect(() => checkUpgrade(nested('hidden'), nested('isPrivate'))).toThrow(text);
     const { kind } = await open(nested('hidden'));
     await expect(checkUpgrade(nested('hidden'), nested('isPrivate'), { entities: kind })).rejects.toThrow(text);
   });
-
-  const setting = (fields: object): AnyStateMachine =>
-    setup({}).createMachine({ context: { notes: [] }, on: { SET: { actions: assign(fields) } } });
-
-  it.each<[string, (flag: string) => object, string]>([
-    ['that a step sets', (flag) => ({ [flag]: true }), ''],
-    ['in the items of a list', (flag) => ({ notes: [{ text: 'diary', [flag]: true }] }), 'notes.*.'],
-  ])('%s fails both kinds of check, until a migration converts it', async (_, fieldsWith, owner) => {
-    const before = setting(fieldsWith('hidden'));
-    const after = setting(fieldsWith('isPrivate'));
-    const text = `"${owner}hidden" has gone, and "${owner}isPrivate" has appeared`;
-    const { kind } = await open(before);
-    await kind.get('ann').send({ type: 'SET' });
-    expect(() => checkUpgrade(before, after)).toThrow(text);
-    await expect(checkUpgrade(before, after, { entities: kind })).rejects.toThrow(text);
-    const context = (old: object) => JSON.parse(JSON.stringify(old).replaceAll('hidden', 'isPrivate'));
-    for (const migration of [{ context }, { drops: [`${owner}hidden`] }]) {
-      expect(checkUpgrade(before, after, by(migration)).snapshots).toBe(2);
-      expect(await checkUpgrade(before, after, { ...by(migration), entities: kind })).toMatchObject({ entities: 1 });
-    }
-    expect(checkUpgrade(before, setting({ ...fieldsWith('hidden'), tip: 1 })).snapshots).toBe(2);
-  });
-
-  it('is unchecked if the context is an input of which nothing is known', async () => {
-    const passing = () => holding(({ input = {} }) => input);
-    const error = { code: 'UPGRADE_UNCHECKED', message: expect.stringContaining('inputs') };
-    expect(() => checkUpgrade(passing(), passing())).toThrow(expect.objectContaining(error));
-    const { kind } = await open(passing());
-    await expect(checkUpgrade(passing(), passing(), { entities: kind })).rejects.toMatchObject(error);
-  });
-
-  const spreading = (schemas = {}): AnyStateMachine =>
-    setup({ schemas }).createMachine({ context: ({ input }) => ({ text: '', ...input }) });
-
-  it('of a spread fails if the schema of the input shows it', () => {
-    const taking = (field: string) => spreading({ input: v.object({ [field]: v.boolean() }) });
-    expect(() => checkUpgrade(taking('hidden'), taking('isPrivate'))).toThrow('"hidden" has gone, and "isPrivate"');
-    expect(checkUpgrade(taking('hidden'), taking('hidden')).snapshots).toBeGreaterThan(0);
-  });
-
-  it('of a spread fails if a schema has a default for the new name, but not for a further field', async () => {
-    const taking = (...fields: string[]) => {
-      const schema = v.object(Object.fromEntries(fields.map((field) => [field, v.optional(v.number(), 0)])));
-      return spreading({ input: schema, context: schema });
-    };
-    const { kind } = await open(taking('total'));
-    await kind.get('bob').create({ total: 5 });
-    const options = { entities: kind, version: 2 };
-    await expect(checkUpgrade(taking('total'), taking('cents'), options)).rejects.toThrow('"total" has gone');
-    await expect(checkUpgrade(taking('total'), taking('total', 'tip'), options)).resolves.toBeDefined();
-  });
-
-  it('of a spread fails if the given inputs show it', async () => {
-    const { kind } = await open(spreading());
-    await kind.get('bob').create({ hidden: true });
-    const check = (...inputs: object[]) => checkUpgrade(spreading(), spreading(), { entities: kind, inputs });
-    await expect(check({ isPrivate: true })).rejects.toThrow('lacks isPrivate');
-    expect(await check({ coupon: 'X' }, {})).toMatchObject({ unrestorable: [] });
-  });
 });
 
-it('a new nested field fails only for a snapshot that has no names of fields', async () => {
+it('a new nested field fails for an object as context, and is added by a shape, also to a plain row', async () => {
   const before = chart({}, { context: { price: { tax: 1 } } });
   const after = chart({}, { context: { price: { tax: 1, fee: 0 } } });
-  expect(await listed('added', before, after, {})).toEqual(['the context field "price.fee"']);
+  await expect(listed('added', before, after, {})).rejects.toThrow('lacks the field "price.fee"');
+  const shapes = { 1: shapeOf(after, { price: { tax: 'number' } }, { 'price.fee': 0 }) };
   const rows = [{ id: 1, snapshot: createActor(before).getPersistedSnapshot() }];
-  await expect(checkUpgrade(before, after, { rows })).rejects.toThrow('lacks price.fee');
+  for (const options of [{}, { entities: (await open(before)).kind }, { rows }])
+    expect((await checkUpgrade(before, after, { shapes, ...options })).added).toEqual([
+      'the context field "price.fee"',
+    ]);
 });
 
 it('added has a default of the schema', async () => {
   const after = chart({}, {}, { schemas: { context: v.object({ credit: v.optional(v.number(), 0) }) } });
   expect(await listed('added', chart({}), after, {})).toEqual(['the context field "credit"']);
-});
-
-it('a new field that may be undefined is listed, and fails only if each given input sets it', async () => {
-  const context = ({ input }: { input?: { code?: string } }) => ({ ssn: 'forty', coupon: input?.code });
-  const before = chart({});
-  const after = chart({}, { context });
-  expect(await listed('unconverted', before, after, {})).toEqual([expect.stringContaining('lacks coupon')]);
-  expect(() => checkUpgrade(before, after, { inputs: [{ code: 'a' }] })).toThrow('lacks coupon');
-  expect(checkUpgrade(before, after, { inputs: [{ code: 'a' }, {}] }).unchecked).toEqual([]);
 });

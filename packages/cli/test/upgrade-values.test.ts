@@ -2,6 +2,7 @@
 
 import { entities } from '@synod/entities';
 import { createMemoryStorage, createSystem, type Migration } from '@synod/runtime';
+import { shapeOf } from '@synod/test-support/shapes';
 import { checkUpgrade } from '@synod/testgen';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -37,13 +38,9 @@ describe('a machine whose delay comes from its input', () => {
   ])('passes unchanged, with the input %j', async (input, context, due) => {
     const machine = renewing(context, due);
     const kind = await storedBy(machine, input);
-    const isOpen = context({ input } as never) === input;
-    for (const options of isOpen ? [{ inputs: [input] }] : [{}, { inputs: [input] }]) {
-      expect(await checkUpgrade(machine, machine, { ...options, entities: kind })).toMatchObject({ entities: 1 });
-      const search = () => checkUpgrade(machine, machine, options);
-      if (isOpen) expect(search).toThrow('takes any field of its input');
-      else expect(search()).toMatchObject({ states: ['a', 'b'], unchecked: [] });
-    }
+    expect(await checkUpgrade(machine, machine, { entities: kind })).toMatchObject({ entities: 1 });
+    for (const options of [{}, { inputs: [input] }])
+      expect(checkUpgrade(machine, machine, options)).toMatchObject({ states: ['a', 'b'], unchecked: [] });
   });
 
   it('fails if a new delay is invalid for stored data, or if the context lacks a field', async () => {
@@ -55,15 +52,17 @@ describe('a machine whose delay comes from its input', () => {
     const options = { ...by({ delays: { due: 'later' } }), entities: kind };
     await expect(checkUpgrade(before, invalid, options)).rejects.toThrow('NaN');
     const wider = renewing(({ input }) => ({ end: input.end, currency: input.country === 'US' ? 'USD' : 'EUR' }), due);
-    await expect(checkUpgrade(before, wider, { entities: kind })).rejects.toThrow('lacks currency');
-    expect(() => checkUpgrade(before, wider)).toThrow('lacks currency');
+    const shapes = { 1: shapeOf(wider, { end: 'string', currency: 'string' }) };
+    await expect(checkUpgrade(before, wider, { shapes, entities: kind })).rejects.toThrow('lacks the field "currency"');
+    const inputs = [{ end: '2100-01-01' }];
+    expect(() => checkUpgrade(before, wider, { shapes, inputs })).toThrow('lacks the field "currency"');
   });
 });
 
 it('an entity need not have an optional field that its machine takes over from the input', async () => {
   const on = { PAY: { guard: (({ context }) => context.coupon === 'a') as Read } };
   const machine = chart(({ input }) => ({ ...input, isFree: input.coupon === 'all' }), { on });
-  const options = { entities: await storedBy(machine, {}), inputs: [{ coupon: 'a' }] };
+  const options = { entities: await storedBy(machine, {}) };
   expect(await checkUpgrade(machine, machine, options)).toMatchObject({ unrestorable: [] });
 });
 
@@ -81,6 +80,14 @@ describe('a migration that fails for generated values', () => {
     expect(check().unchecked).not.toEqual([]);
     expect(check(given('c@d')).unchecked).toEqual([]);
     expect(() => check(given('c'))).toThrow('trim');
+  });
+
+  it('is not taken for a missing migration of an object as context', () => {
+    const holding = (context: object) => chart(context as never, { on: { SET } });
+    const context = (old: { mail: string }) => ({ ...migration.context?.(old), look: { dark: true, font: 'serif' } });
+    const before = holding({ mail: 'a@b', look: { dark: true } });
+    const after = holding({ mail: 'a@b', look: { dark: true, font: '' } });
+    expect(checkUpgrade(before, after, by({ context })).unchecked).not.toEqual([]);
   });
 
   it('does not hide a timer that the new machine lacks', () => {
@@ -113,7 +120,5 @@ it('the check of stored entities gives a migration the fields that were dropped'
   await kind.migrateAll();
   const strict = chart(({ input }) => input, {}, { schemas: { context: v.object({ credit: v.literal(42) }) } });
   const migrate: Record<number, Migration> = { 1: wipe, 2: { recover: (_, dropped) => ({ ...dropped[1] }) } };
-  expect(
-    await checkUpgrade(machine, strict, { version: 3, migrate, entities: kind, inputs: [{ credit: 42 }] }),
-  ).toMatchObject({ entities: 1 });
+  expect(await checkUpgrade(machine, strict, { version: 3, migrate, entities: kind })).toMatchObject({ entities: 1 });
 });

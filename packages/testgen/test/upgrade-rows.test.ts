@@ -1,4 +1,5 @@
 import { storedMachine } from '@synod/stored';
+import { shapeOf } from '@synod/test-support/shapes';
 import { expect, it, vi } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine, fromPromise, setup } from 'xstate';
 import { checkUpgrade } from '../src/index.ts';
@@ -9,7 +10,7 @@ const charge = vi.fn(async () => 'ok');
 const orderOf = ({ cart = 'cart', paid = 'paid', context = { euros: 5 } as object } = {}): AnyStateMachine =>
   setup({ actors: { charge: fromPromise(charge) } }).createMachine({
     id: 'order',
-    context: () => context,
+    context,
     initial: cart,
     states: {
       [cart]: { on: { PAY: 'paying', GIFT: paid } },
@@ -80,12 +81,13 @@ it('migrates a row from its own version, and one of plain XState from plainVersi
     { id: 'plain', snapshot: plainOf(before) },
     { id: 'new', snapshot: await storedOf(after, [], 2) },
   ];
-  const options = { rows, version: 2, migrate: { 1: { context } } };
+  const shapes = { 1: shapeOf(before, { euros: 'number' }), 2: shapeOf(after, { cents: 'number' }) };
+  const options = { rows, version: 2, shapes, migrate: { 1: { context } } };
   const report = await checkUpgrade(before, after, { ...options, plainVersion: 1 });
   expect(report.dropped).toMatchObject([{ ids: ['plain'], cause: expect.stringContaining('euros') }]);
   for (const [plainVersion, cause] of [
     [undefined, 'pass plainVersion'],
-    [2, '"euros" has gone, and "cents" has appeared'],
+    [2, 'lacks the field "cents"'],
   ] as const) {
     const { details } = await failureOf(checkUpgrade(before, after, { ...options, plainVersion }));
     expect(details.report.unrestorable).toMatchObject([{ ids: ['plain'], cause: expect.stringContaining(cause) }]);
@@ -94,7 +96,7 @@ it('migrates a row from its own version, and one of plain XState from plainVersi
 
 it('refuses to migrate a snapshot without a status, as synod/stored does', async () => {
   const rows = [{ id: 'built', snapshot: { value: 'cart', context: {} } }];
-  const options = { rows, version: 2, migrate: { 1: {} }, plainVersion: 1 };
+  const options = { rows, version: 2, migrate: { 1: { context: Object } }, plainVersion: 1 };
   const { details } = await failureOf(checkUpgrade(before, before, options));
   expect(details.report.unrestorable).toMatchObject([{ ids: ['built'], cause: expect.stringContaining('"status"') }]);
 });
@@ -108,6 +110,40 @@ it('reports a timer that would not start in a row of plain XState', async () => 
     { id: 'old', snapshot, enteredAt: Date.now() - 2 * HOUR },
   ];
   expect((await checkUpgrade(machine, machine, { rows })).missingTimers).toMatchObject([{ ids: ['unknown', 'old'] }]);
+});
+
+const cartWith = (cart: object): AnyStateMachine =>
+  setup({ actors: { charge: fromPromise(charge) } }).createMachine({
+    initial: 'cart',
+    states: { cart: { on: { PAY: 'paid', SAVE: 'saved' }, ...cart }, saved: {}, paid: { type: 'final' } },
+  });
+
+it.each([
+  ['a timer', {}, { after: { [HOUR]: 'saved' } }],
+  ['an earlier timer', { after: { [2 * HOUR]: 'paid' } }, { after: { [2 * HOUR]: 'paid', [HOUR]: 'saved' } }],
+  ['an invoke', {}, { invoke: { src: 'charge' } }],
+  ['an eventless transition', {}, { always: 'saved' }],
+])('names the rows that need one wake for %s that their state has gained', async (_, old, gained) => {
+  const rows = [
+    { id: 'cart', snapshot: await storedOf(cartWith(old)) },
+    { id: 'saved', snapshot: await storedOf(cartWith(old), ['SAVE']) },
+    { id: 'paid', snapshot: await storedOf(cartWith(old), ['PAY']) },
+  ];
+  expect((await checkUpgrade(cartWith(old), cartWith(gained), { rows, version: 2 })).missingTimers).toEqual([
+    { cause: expect.stringContaining('call wake once'), count: 1, ids: ['cart'] },
+  ]);
+  expect(charge).not.toHaveBeenCalled();
+});
+
+it.each([
+  ['is unchanged', { after: { [HOUR]: 'saved' } }],
+  ['has gained a later timer', { after: { [HOUR]: 'saved', [2 * HOUR]: 'paid' } }],
+  ['has gained a guard that does not pass', { after: { [HOUR]: 'saved' }, always: { guard: () => false } }],
+])('names no row whose state %s', async (_, cart) => {
+  const old = cartWith({ after: { [HOUR]: 'saved' } });
+  const rows = [{ id: 1, snapshot: await storedOf(old) }];
+  for (const version of [1, 2])
+    expect((await checkUpgrade(old, cartWith(cart), { rows, version })).missingTimers).toEqual([]);
 });
 
 it('quotes no secret of a row', async () => {

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, it, vi } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { assign, createMachine, fromPromise, setup, spawnChild } from 'xstate';
 import { checkUpgrade } from '../src/index.ts';
 
 const charge = vi.fn(async () => 'ok');
@@ -59,14 +59,31 @@ describe('checkUpgrade', () => {
       setup({ actors: { child: createMachine(config) } }).createMachine({ invoke: { src: 'child' } });
     const hidden = withChild({ initial: 'a', states: { a: {}, b: {} } });
     expect(() => checkUpgrade(hidden, hidden)).toThrow('did not reach child/b');
-    expect(() =>
-      checkUpgrade(
-        withChild({}),
-        withChild({ context: ({ input }: { input?: { kg?: number } }) => ({ weight: input?.kg ?? 1 }) }),
-      ),
-    ).toThrow('child lacks weight');
+    expect(() => checkUpgrade(withChild({ context: { kg: 1 } }), withChild({ context: { weight: 1 } }))).toThrow(
+      /its actor .* does not fit: its context lacks the new field "weight"/,
+    );
     const migrate = { 1: { states: { crat: 'cart' }, actors: { parcle: {} } } };
     expect(() => checkUpgrade(order(), order(), { version: 2, migrate })).toThrow(/"crat".*"parcle"/s);
+  });
+
+  it.each([
+    ['spawnChild', spawnChild('bot', { id: 'bot' })],
+    ['spawn', assign({ bot: ({ spawn }) => spawn('bot') })],
+  ])('passes an unchanged machine that finishes while a child of %s runs', (_, actions) => {
+    const room = setup({ actors: { bot: createMachine({}) } }).createMachine({
+      context: { bot: null },
+      initial: 'waiting',
+      states: {
+        waiting: { on: { START: { target: 'playing', actions: actions as never } } },
+        playing: { on: { END: 'over' } },
+        over: { type: 'final' },
+      },
+    });
+    for (const version of [1, 2])
+      expect(checkUpgrade(room, room, { version })).toMatchObject({
+        states: ['over', 'playing', 'waiting'],
+        unchecked: [],
+      });
   });
 
   it('fails for a state that the search did not reach, and reports a search that was cut off', () => {
