@@ -151,7 +151,8 @@ module.exports = {
       name: 'resolved',
       comment: 'every import resolves',
       severity: 'error',
-      from: {},
+      // A module of versions imports types from "synod", which the benchmarks' tsconfig.json maps.
+      from: { pathNot: '^packages/bench/.*[.]versions[.]ts$' },
       // Only Cloudflare's runtime has this module.
       to: { couldNotResolve: true, pathNot: '^cloudflare:workers$' },
     },
