@@ -36,7 +36,9 @@ async function redeploy(before: Options, after: Options) {
   const operate = <T>(work: (kind: StoredKind) => Promise<T>) => t.settle(openKind(access, 'claim', work));
   const options = { by: 'ada', signal: new AbortController().signal, onProgress: ignore, onFailure: ignore };
   const migrate = (app: Options) =>
-    operate((kind) => migrateStored(kind, { name: 'claim', machine: claim, ...app } as EntitiesOptions, options));
+    operate((kind) =>
+      migrateStored(kind, { name: 'claim', machine: claim, uncheckedShape: true, ...app } as EntitiesOptions, options),
+    );
   return { t, claims, operate, migrate, show: () => operate((kind) => reportEntity(kind, '1', { last: 9 })) };
 }
 
