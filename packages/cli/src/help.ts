@@ -22,6 +22,7 @@ export const OVERVIEW = {
     replay: 'repeat a failing run that property, check or sim has saved',
     inspect: 'play a machine in the browser, watch an app, a cluster or a run, or export a chart',
     validate: 'check that a log or a recorded trace follows the machines',
+    explain: 'say what an error code means, and what to do',
   },
   'Store your machines in an app:': {
     shape: "record a stored machine's states and types, and draft the migration after a change",
@@ -45,9 +46,6 @@ export const OVERVIEW = {
     torture: 'test the store, elections or entities under random faults',
     history: 'check a history of reads and writes for linearizability and weaker consistency',
   },
-  '': {
-    explain: 'say what an error code means, and what to do',
-  },
 };
 
 const footer = () => `Exit status: 0 success, 1 failure or violation, 2 invalid input, 3 undecided, 4 unreachable.
@@ -58,9 +56,7 @@ export function formatOverview(_program: Command, help: Help): string {
   const names = Object.values(OVERVIEW).flatMap(Object.keys);
   const width = Math.max(...names.map((name) => name.length));
   const groups = Object.entries(OVERVIEW).map(([heading, commands]) =>
-    [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))]
-      .filter(Boolean)
-      .join('\n'),
+    [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))].join('\n'),
   );
   const usage = 'Usage: synod [--version] <command> [options]; "synod help <command>" shows its flags and examples';
   return `${[usage, PITCH, ...groups].join('\n\n')}\n${footer()}\n`;

@@ -39,8 +39,8 @@ describe('synod --help', () => {
     expect(find('synod').help).toMatch(/^Start with "synod inspect \S+\.ts".*^ {2}inspect +play a machine /ms);
   });
 
-  it('lists entities apart from the clusters', () => {
-    expect(find('synod').help).toMatch(/\n\nStore your machines.*:\n {2}entities .*\n\n/);
+  it('lists shape and entities apart from the clusters', () => {
+    expect(find('synod').help).toMatch(/\n\nStore your machines.*:\n {2}shape .*\n {2}entities .*\n\n/);
   });
 
   it('lists every command except the short forms', () => {

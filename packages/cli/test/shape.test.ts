@@ -63,3 +63,10 @@ it('fails while a change has questions, and drafts them only if it may', async (
   expect([code, JSON.parse(out)]).toMatchObject([1, { modules: [drafted] }]);
   expect(await shape(folder, '--check')).toMatchObject({ code: 1, err: expect.stringContaining('SHAPE_UNANSWERED') });
 });
+
+it('gives two machines of one file their own modules in one call', async () => {
+  const { folder, file } = await app();
+  writeFileSync(file, `${machineWith('total: 0')} export const other = createMachine({});`);
+  expect((await shape(`${file}#machine`, `${file}#other`)).code).toBe(0);
+  expect(await shape(folder, '--check')).toMatchObject(ending(0, 'm.other.versions.ts is up to date'));
+});

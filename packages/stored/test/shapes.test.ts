@@ -164,6 +164,14 @@ describe('an object as context', () => {
     await expect(table.open(holding({ a: 0, b: 0 }), { version: 2, migrate }).wake('1')).rejects.toThrow('drops b');
   });
 
+  it('refuses a migration that converts one of two renamed fields', async () => {
+    const table = await storedBy(holding({ a: 1, b: 2 }));
+    const open = (migration: object) => table.open(holding({ c: 0, d: 0 }), { version: 2, migrate: { 1: migration } });
+    const context = ({ a }: { a: number }) => ({ c: a });
+    await expect(open({ context }).wake('1')).rejects.toThrow('the new field "d"');
+    expect(await contextOf(open({ context, drops: ['b'] }))).toEqual({ c: 1, d: 0 });
+  });
+
   it('is compared in a child too', async () => {
     const parent = (context: object) =>
       setup({ actors: { child: holding(context) } }).createMachine({ invoke: { src: 'child' } });
@@ -225,10 +233,13 @@ describe('with shapes', () => {
     expect([table.snapshotOf('1').context, defaults]).toEqual([{ notes: [1] }, { notes: [] }]);
   });
 
-  it('a migration that does not set a new required field is refused', async () => {
+  it.each([
+    ['does not set', {}],
+    ['leaves undefined', { context: (old: { limt?: number }) => ({ ...old, limit: old.limt }) }],
+  ])('a migration that %s a new required field is refused', async (_, migration) => {
     const table = await storedBy(machine, { shapes: { 1: first } });
     const shapes = { 1: first, 2: shapeOf(machine, { total: 'number', limit: 'number' }) };
-    const refused = table.open(machine, { version: 2, shapes, migrate: { 1: {} } }).wake('1');
+    const refused = table.open(machine, { version: 2, shapes, migrate: { 1: migration } }).wake('1');
     await expect(refused).rejects.toThrow('lacks the field "limit"; set it in "context" of migrate.1');
   });
 

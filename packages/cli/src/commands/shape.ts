@@ -16,7 +16,7 @@ Examples:
   synod shape src/order.ts              (the first time)
   synod shape                           (each machine below this folder that has such a module)
   synod shape --check                   (in CI)
-  synod shape src/order.ts --raise      (to write a migration that no type shows, such as euros to cents)
+  synod shape src/order.ts --raise      (for a change that no type shows, such as euros to cents)
 
 Exit status:
   0  each module has the shape of its machine

@@ -110,8 +110,8 @@ class ContextFitter {
   readonly #route: ContextRoute;
   /** The index of the last version that has declared its fields. */
   #last: number | undefined;
-  /** The top-level fields that had a value, and the declared paths that were present, before the migrations since. */
-  #before: { readonly names: readonly string[]; readonly declared: readonly string[] } | undefined;
+  /** The paths that had a value before the migrations since: those that the next version declares, and former ones. */
+  #hadValue: readonly string[] | undefined;
 
   constructor(route: ContextRoute) {
     this.#route = route;
@@ -126,9 +126,9 @@ class ContextFitter {
     const context = own ? this.#fit(index, given as Fields, own) : (given as Fields);
     const next = declared.find((each, at) => at > index && each);
     if (next && (own || index === 0)) {
-      const paths = entriesOf(next.fields).flatMap(([path, kind]) => (kind === 'optional' ? [] : path));
-      const hasValue = (path: string) => fieldAt(context, path) !== undefined;
-      this.#before = { names: Object.keys(context).filter(hasValue), declared: paths.filter(hasValue) };
+      const former = own ? undefined : this.#route.formerFields(next.fields);
+      const paths = [...requiredFieldsOf(next.fields).keys(), ...(former?.keys() ?? [])];
+      this.#hadValue = paths.filter((path) => fieldAt(context, path) !== undefined);
     }
     if (own) this.#last = index;
     return context;
@@ -137,7 +137,10 @@ class ContextFitter {
   #fit(index: number, given: Fields, own: DeclaredFields): Fields {
     const { from, declared, migrations, isRecorded, isChecked } = this.#route;
     const drops = migrations.slice(this.#last ?? 0, index).flatMap((each) => each.drops ?? []);
-    const lost = this.#before?.declared.filter((path) => isLacking(given, path) && !isDropped(path, drops)) ?? [];
+    const required = this.#hadValue ? [...requiredFieldsOf(own.fields).keys()] : [];
+    const lost = required.filter(
+      (path) => this.#hadValue?.includes(path) && isLacking(given, path) && !isDropped(path, drops),
+    );
     if (lost.length > 0)
       throw new Error(
         `"context" of a migration drops ${lost.join(', ')}; return the whole context, or name that in "drops"`,
@@ -153,11 +156,11 @@ class ContextFitter {
     // Without a shape, only a comparison of two objects can show a change.
     if (!former && !isRecorded) return context;
     const misfit =
-      (former && !earlier && this.#renamingIn(given, own, former, lacking, drops)) ||
+      (former && (earlier ? undefinedIn(context, own.fields, former) : this.#renamingIn(whole, own, former, drops))) ||
       misfitOf(context, own.fields, former ?? new Map(), '');
     if (!misfit) return context;
     const advice = !isRecorded
-      ? 'run "npx synod shape FILE" on the earlier machine and then on this one, or convert it in "context" of a migration'
+      ? 'run "npx synod shape FILE" on the earlier machine and then on this one, or write a migration with "context" or "drops"'
       : earlier
         ? `set it in "context" of migrate.${from + index - 1}`
         : `it was stored before the shape of version ${from + index} was recorded, so see "npx synod explain SNAPSHOT_MISMATCH"`;
@@ -167,23 +170,42 @@ class ContextFitter {
   /** Gives back the undefined fields that the JSON of plain XState has omitted, as far as they may be undefined. */
   #withOmitted(context: Fields, { fields, defaults }: DeclaredFields): Fields {
     const { isRecorded, isMigrated } = this.#route;
-    const mayBeUndefined = (name: string) =>
+    const isOmitted = (name: string) =>
       isRecorded ? fields[name] === 'any' || (fields[name] === 'optional' && name in defaults) : !isMigrated;
-    const omitted = Object.keys(fields).filter(mayBeUndefined);
+    const omitted = Object.keys(fields).filter(isOmitted);
     return { ...Object.fromEntries(omitted.map((name) => [name, undefined])), ...context };
   }
 
-  /** Describes a new top-level field that would get its default, although it may be another one under a new name. */
-  #renamingIn(context: Fields, own: DeclaredFields, former: FormerFields, lacking: string[], drops: string[]) {
-    const appeared = lacking.filter((name) => !former.has(name) && Object.hasOwn(own.fields, name));
-    // A migration that removes an old field and sets a new one has dealt with the old one.
-    const hasSetNew = Object.keys(own.fields).some((name) => !former.has(name) && Object.hasOwn(context, name));
-    const gone = (this.#before?.names ?? Object.keys(context).filter((name) => context[name] !== undefined))
-      .filter((name) => former.has(name) && !Object.hasOwn(own.fields, name) && !isDropped(name, drops))
-      .filter((name) => Object.hasOwn(context, name) || !hasSetNew);
-    if (appeared.length === 0 || gone.length === 0) return undefined;
+  /** Describes a new top-level field that has no value of its own, although it may be another one under a new name. */
+  #renamingIn(context: Fields, { fields }: DeclaredFields, former: FormerFields, drops: readonly string[]) {
+    const added = Object.keys(fields).filter((name) => !former.has(name));
+    const appeared = added.filter(
+      (name) => context[name] === undefined && (!(name in context) || !mayBeUndefined(fields[name])),
+    );
+    // A shape does not list all nested fields, so only an object shows that one has gone.
+    const current = new Map(entriesOf(fields));
+    const isGone = (path: string) =>
+      !current.has(path) &&
+      (!path.includes('.') || (!this.#route.isRecorded && current.get(ownerOf(path)) === 'object'));
+    const hadValue = (path: string) => this.#hadValue?.includes(path) ?? fieldAt(context, path) !== undefined;
+    const gone = [...former.keys()].filter((path) => isGone(path) && hadValue(path) && !isDropped(path, drops));
+    // A migration has dealt with the old fields if it has removed them, and has set as many new ones.
+    const isConverted =
+      gone.every((path) => fieldAt(context, path) === undefined) && gone.length <= added.length - appeared.length;
+    if (appeared.length === 0 || isConverted) return undefined;
     return `lacks the new field ${quoted(appeared)}, which may be a new name for ${quoted(gone)}`;
   }
+}
+
+const mayBeUndefined = (kind: Outline[string] | undefined): boolean => kind === 'any' || kind === 'optional';
+
+const ownerOf = (path: string): string => path.slice(0, path.lastIndexOf('.'));
+
+/** Describes a new required field that a migration has left undefined, as it does when it reads a misspelt name. */
+function undefinedIn(context: Fields, fields: Outline, former: FormerFields): string | undefined {
+  const isUnset = (name: string) => !former.has(name) && !mayBeUndefined(fields[name]) && context[name] === undefined;
+  const name = Object.keys(fields).find(isUnset);
+  return name && `lacks the field "${name}"`;
 }
 
 const quoted = (names: readonly string[]): string => names.map((name) => JSON.stringify(name)).join(', ');

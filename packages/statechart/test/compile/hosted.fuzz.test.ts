@@ -13,7 +13,7 @@ import { machineOf, shapesWithHistory } from './random-chart.ts';
 /** The stored record. For states that cannot be stored, the refusal and the whole snapshot. */
 function stored(actor: HostedActor, { stopped }: StepTransaction): unknown {
   try {
-    return saveActor('a', actor, 1, stopped);
+    return saveActor('a', actor, {}, stopped);
   } catch (error) {
     expect(error).toMatchObject({ code: 'NOT_SERIALISABLE', details: { place: 'value' } });
     return [String(error), actor.snapshot.machine.getPersistedSnapshot(actor.snapshot)];

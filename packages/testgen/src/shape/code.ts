@@ -93,7 +93,8 @@ export class TypeWriter {
     if (type.kind === 'literal') return literalOf(type.value);
     if (type.kind === 'union') return this.#union(type.members);
     if (type.kind === 'fields') return this.#fields(type);
-    if (!('parts' in type)) return type.kind;
+    // Linters refuse `any` and `{}`.
+    if (!('parts' in type)) return type.kind === 'any' ? 'unknown' : type.kind;
     const parts = type.parts.map((each) => this.write(each)).join(', ');
     if (type.kind === 'tuple') return `[${parts}]`;
     if (type.kind !== 'list') return `${type.kind === 'set' ? 'Set' : 'Map'}<${parts}>`;
@@ -116,7 +117,7 @@ export class TypeWriter {
       return `${keyOf(name)}${isOptional(type) ? '?' : ''}: ${this.write(defined.length > 0 ? unionOf(defined) : type)}`;
     });
     const rest = others && braced([`[key: string]: ${this.write(others)}`], ';');
-    return rest && items.length > 0 ? `${braced(items, ';')} & ${rest}` : (rest ?? braced(items, ';'));
+    return [items.length > 0 && braced(items, ';'), rest].filter(Boolean).join(' & ') || 'Record<never, never>';
   }
 }
 

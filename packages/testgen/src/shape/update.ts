@@ -52,6 +52,8 @@ const shown = (path: string): string => relative(process.cwd(), path) || path;
 /** Opens one compiler for any number of machines. It does not notice later changes to files. */
 export class ShapeUpdater {
   readonly #programs = new TypeScriptPrograms(compiler);
+  /** The machine of each module that it has created. The caller may not have written these yet. */
+  readonly #created = new Map<string, unknown>();
 
   close(): void {
     this.#programs.close();
@@ -72,7 +74,9 @@ export class ShapeUpdater {
       throw unreadableError(
         `The machine must be an export of a TypeScript or JavaScript module, so that its module of versions can refer to its type.`,
       );
-    const path = known ?? modulePathOf(loaded);
+    const path =
+      known ?? modulePathOf(loaded, (each) => (this.#created.get(each) ?? loaded.machine) !== loaded.machine);
+    this.#created.set(path, loaded.machine);
     const name = /#(.*\))$/s.exec(source)?.[1] ?? loaded.name;
     const subject = { specifier: `./${basename(loaded.file)}`, name, isJavaScript: /js$/.test(path) };
     return existsSync(path) ? this.#change(loaded, path, subject, raises) : this.#create(loaded, path, subject);
@@ -208,21 +212,22 @@ function machineReferenceIn(path: string): string {
 }
 
 /** The first machine of `order.ts` gets `order.versions.ts`, and a further one `order.NAME.versions.ts`. */
-function modulePathOf({ file, name, exports }: LoadedMachine): string {
+function modulePathOf({ file, name, exports }: LoadedMachine, isTaken: (path: string) => boolean): string {
   const existing = modulesBeside(file).map((path) => ({
     path,
     name: MACHINE_LINE.exec(readText(path))?.[2]?.replace(/\(.*/s, '') ?? '',
   }));
   // A module whose export has gone belongs to the machine that has none.
   const own =
-    existing.find((each) => exports[each.name] === exports[name]) ?? existing.find((each) => !(each.name in exports));
+    existing.find((each) => exports[each.name] === exports[name]) ??
+    existing.find((each) => !(each.name in exports) && !isTaken(each.path));
   if (own) return own.path;
   const extension = extname(file);
   const isCommonJs =
     extension === '.cjs' || (/^\.jsx?$/.test(extension) && !/^(import|export)\b/m.test(readFileSync(file, 'utf8')));
   const pathWith = (part: string) =>
     `${file.slice(0, -extension.length)}${part}.versions${isCommonJs ? '.mjs' : extension.replace(/x$/, '')}`;
-  const path = existsSync(pathWith('')) ? pathWith(`.${name}`) : pathWith('');
+  const path = existsSync(pathWith('')) || isTaken(pathWith('')) ? pathWith(`.${name}`) : pathWith('');
   if (existsSync(path)) throw damagedError(shown(path), `it lacks the line "// Machine: ./${basename(file)}#${name}"`);
   return path;
 }

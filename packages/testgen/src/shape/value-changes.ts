@@ -10,6 +10,7 @@ import {
   optionalOf,
   presentOf,
   type StoredType,
+  servesOldCode,
 } from './stored-type.ts';
 
 // Drafts the function that converts a stored value from its old type to the new one. If the items of a cart gain the
@@ -47,6 +48,30 @@ interface Converted {
   readonly question?: Question;
 }
 
+interface GoneField {
+  readonly path: string;
+  /** The code that reads its old value. */
+  readonly code: string;
+  readonly type: StoredType;
+}
+
+/** The fields that have gone from an object or from the objects in it, except where another has appeared in their place. */
+function goneWithin(
+  old: StoredType,
+  next: StoredType,
+  path: string,
+  code: string,
+  outer: readonly StoredType[],
+): GoneField[] {
+  if (old.kind !== 'fields' || next.kind !== 'fields' || outer.includes(old) || servesOldCode(old, next)) return [];
+  return [...old.fields].flatMap(([name, type]) => {
+    const own = { path: join(path, name), code: memberOf(code, name), type };
+    const kept = next.fields.get(name);
+    if (kept) return goneWithin(type, kept, own.path, own.code, [...outer, old]);
+    return next.others || isRenaming(old, next) ? [] : own;
+  });
+}
+
 const RESERVED = new Set(
   `arguments await break case catch class const continue debugger default delete do else enum eval export extends false
   finally for function if implements import in instanceof interface let new null package private protected public return
@@ -73,6 +98,8 @@ export class ValueChanges {
   readonly draft: { readonly parameter: string; readonly result: string } | undefined;
   readonly #subject: string;
   readonly #returning: readonly string[];
+  /** The fields that have gone anywhere in the value. A new one may be one of them in another place. */
+  readonly #gone: readonly GoneField[];
 
   /**
    * `subject` names the value, such as `the context`. `returning` has the new top-level fields that an earlier version
@@ -87,6 +114,7 @@ export class ValueChanges {
   ) {
     this.#subject = subject;
     this.#returning = returning;
+    this.#gone = goneWithin(old, next, '', 'old', []);
     // An optional field fits, but may have a constant.
     if (fits(old, next) && !(old.kind === 'fields' && next.kind === 'fields')) return;
     const { parameter, converted } = this.#within('old', old, next, { path: '', initial, outer: [], variables: [] });
@@ -163,6 +191,7 @@ export class ValueChanges {
 
   /** `gone` has the variable for each field that has gone, if another has appeared. */
   #fields(old: FieldsType, next: FieldsType, place: Place, gone: ReadonlyMap<string, string>): Converted {
+    const replaced = [...gone].map(([name, code]) => ({ path: name, code, type: old.fields.get(name) as StoredType }));
     const entries = [...next.fields].flatMap(([name, type]) => {
       const own = old.fields.get(name);
       const inner = {
@@ -177,7 +206,7 @@ export class ValueChanges {
       const converted = former
         ? !fits(former, type) && this.#convert(former, type, inner)
         : gone.size > 0
-          ? this.#renamed(type, inner, old, gone)
+          ? this.#renamed(type, inner, replaced)
           : this.#added(type, inner, place.path === '' || next.isDeclared === true);
       if (!converted) return [];
       const entry = `${keyOf(name)}: ${converted.code}`;
@@ -187,9 +216,12 @@ export class ValueChanges {
   }
 
   /** `takesConstant` is false for an object whose keys may be data, such as the members of a team. */
-  #added(type: StoredType, { path, initial }: Place, takesConstant: boolean): Converted | undefined {
+  #added(type: StoredType, place: Place, takesConstant: boolean): Converted | undefined {
+    const { path, initial } = place;
     const { constant, fallback } = initial ?? {};
     const isReturning = this.#returning.includes(path);
+    const moved = this.#gone.filter((each) => (constant || isOptional(type)) && fits(presentOf(each.type), type));
+    if (moved.length > 0) return this.#renamed(type, place, moved);
     const isFilled = constant && takesConstant && !isReturning;
     if (isOptional(type) && !isFilled && !isReturning) return undefined;
     this.added.push(path);
@@ -208,13 +240,13 @@ export class ValueChanges {
     };
   }
 
-  #renamed(type: StoredType, { path, initial }: Place, old: FieldsType, gone: ReadonlyMap<string, string>): Converted {
+  #renamed(type: StoredType, { path, initial }: Place, gone: readonly GoneField[]): Converted {
     this.onlyAdds = false;
-    const names = [...gone.keys()];
-    const alike = names.filter((name) => fits(old.fields.get(name) as StoredType, type));
+    const names = gone.map((each) => each.path);
+    const alike = gone.filter((each) => fits(each.type, type));
     const value = initial?.constant ?? initial?.fallback ?? (isOptional(type) ? [undefined] : undefined);
     const choices = [
-      ...alike.map((name) => `${gone.get(name)} if it is the new name for that`),
+      ...alike.map(({ code }) => `${code} if it is the new name for that`),
       ...(value ? [`${sourceOf(value[0])} if it is unrelated`] : []),
     ];
     const text = `${this.#describe(path)} is new, and ${names.map(stringLiteral).join(', ')} ${names.length > 1 ? 'have' : 'has'} gone. Which value does it get in stored data?`;
