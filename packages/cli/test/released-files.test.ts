@@ -52,7 +52,11 @@ describe('a file written by an earlier version is fully readable', () => {
     const clock = createVirtualClock(600);
     const system = await createSystem({ node: 'a', storage, clock });
     expect(await system.stored()).toEqual([{ name: 'order-17', version: 1, status: 'active', value: 'paying' }]);
-    const order = await system.spawn('order-17', orderMachine(state), { persist: true, ...options });
+    const order = await system.spawn('order-17', orderMachine(state), {
+      persist: true,
+      uncheckedShape: true,
+      ...options,
+    });
     await order.dispatch({ type: 'TRACK' });
     await clock.advance(400);
     expect(await order.dispatch({ type: 'READ' })).toMatchObject({

@@ -3,6 +3,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { chartShapeOf } from '@synod/statechart/internal/host';
 import {
   importOld,
   LAST_RELEASE,
@@ -202,4 +203,57 @@ it(`a process of ${LAST_RELEASE.version} shares a row and its keys with this rel
   }
   for (const each of processes) expect((await each.get('1')).snapshot.context.items).toEqual([1, 2, 3]);
   expect(table.errors).toEqual([]);
+});
+
+describe('a row of 0.9.0 that has slept since its machine gained a field', () => {
+  const [release] = releasesFrom('0.9.0') as [OldRelease];
+  const cardWith = (more: (input: { limit?: number }) => object) =>
+    createMachine({
+      context: ({ input }) => ({ owner: Object(input).owner, rules: { abroad: false }, ...more(Object(input)) }),
+    });
+
+  /** Opens the row with a first shape, whose machine has the further `fields`. */
+  async function contextWith(fields: object, defaults: object) {
+    const { notes: rows } = await releasedData(new URL('fixtures/card-0.9.0.tar.br', import.meta.url), async () => {
+      const { storedMachine } = await importOld(release, 'packages/stored/dist/index.js');
+      const table = new Table();
+      await storedMachine({ machine: cardWith(() => ({ spent: 0 })), load: table.load, save: table.save }).create('1', {
+        owner: 'ann',
+      });
+      return table.rows;
+    });
+    const table = new Table();
+    for (const [id, row] of rows) table.rows.set(id, row);
+    expect(JSON.parse(table.snapshotOf('1').synod).initialFields['']).toContain('rules.abroad');
+    const machine = cardWith(() => ({}));
+    const own = { owner: 'string', rules: { abroad: 'boolean' }, ...fields };
+    const shapes = { 1: { id: 'first', ...chartShapeOf(machine), fields: own, defaults } } as never;
+    return (await table.open(machine, { shapes }).wake('1')).snapshot.context;
+  }
+  const stored = { owner: 'ann', rules: { abroad: false }, spent: 0 };
+
+  it('opens unchanged if it has each field', async () => {
+    expect(await contextWith({ spent: 'number', note: 'optional' }, { spent: 1 })).toEqual(stored);
+  });
+
+  it('gets the constant that 0.9.0 filled in at each load', async () => {
+    expect(await contextWith({ spent: 'number', limit: 'number' }, { limit: 100 })).toEqual({ ...stored, limit: 100 });
+  });
+
+  it.each<[string, object, object]>([
+    ['lacks the field "limit"', { spent: 'number', limit: 'number' }, {}],
+    ['lacks the field "rules.daily"', { spent: 'number', rules: { abroad: 'boolean', daily: 'number' } }, {}],
+    ['has the type number in "spent"', { spent: { cents: 'number' } }, {}],
+    ['"cents", which may be a new name for "spent"', { cents: 'number' }, { cents: 0 }],
+  ])('is refused with the reason: %s', async (text, fields, defaults) => {
+    await expect(contextWith(fields, defaults)).rejects.toMatchObject({
+      code: 'SNAPSHOT_MISMATCH',
+      message: expect.stringContaining(text),
+    });
+  });
+
+  it('gets a nested field from the defaults', async () => {
+    const fields = { spent: 'number', rules: { abroad: 'boolean', daily: 'number' } };
+    expect((await contextWith(fields, { 'rules.daily': 50 })).rules).toEqual({ abroad: false, daily: 50 });
+  });
 });

@@ -15,7 +15,16 @@ export const EXAMPLES = 'packages/examples';
 const API_EXAMPLES = `${DOCS}/examples`;
 
 /** The changelog's upgrade steps, as edits of the release's files that need them. */
-const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: string): string }[] = [];
+const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: string): string }[] = [
+  {
+    // These store a machine whose `context` is a function.
+    files: [
+      ...['first-entity', 'lists', 'stored', 'timers'].map((page) => `${DOCS}/book/${page}.md`),
+      ...['agent/instance', 'nest/src/orders.service', 'shop/api'].map((file) => `${EXAMPLES}/apps/${file}.ts`),
+    ],
+    edit: (text) => text.replaceAll(/\b(entities|storedMachine)\(\{/g, '$& uncheckedShape: true,'),
+  },
+];
 
 function takeUpgradeSteps(checkout: string): void {
   for (const { files, edit } of UPGRADE_STEPS)

@@ -21,7 +21,8 @@ export const NEW_BUILD = {
   xstate,
   cron,
   deadline,
-  entities,
+  // The same machines run on each release, and the old ones know no shapes.
+  entities: ((options) => entities({ uncheckedShape: true, ...options })) as typeof entities,
   exportEntities,
   fromSql,
   sendToEntity,
