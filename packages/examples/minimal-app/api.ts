@@ -2,6 +2,7 @@ import { type EntitiesOptions, entities } from 'synod/entities';
 import { serveEntities } from 'synod/entities/http';
 import * as v from 'valibot';
 import { ticketMachine } from './ticket.ts';
+import { versions } from './ticket.versions.ts';
 import { userOf } from './users.ts';
 
 export function openTickets(instance: Pick<EntitiesOptions, 'system' | 'store' | 'url'>) {
@@ -9,6 +10,8 @@ export function openTickets(instance: Pick<EntitiesOptions, 'system' | 'store' |
     ...instance,
     name: 'ticket',
     machine: ticketMachine,
+    // After a change of the machine, `npx synod shape` updates these, and drafts a migration if one is needed.
+    ...versions,
     // Spawned children leave the snapshot when they have finished. Use 'keep' if the machine looks them up.
     finishedChildren: 'drop',
   });

@@ -4,6 +4,7 @@ import { postgresStore } from 'synod/entities/postgres';
 import { createSystem, createWebSocketTransport } from 'synod/runtime';
 import { CREATE_CREDITS } from './credits.ts';
 import { runMachine } from './run.ts';
+import { versions } from './run.versions.ts';
 
 const { DATABASE_URL, MODEL_TIMEOUT_MS = 30_000 } = process.env;
 if (!DATABASE_URL) {
@@ -22,6 +23,7 @@ export const runs = await entities({
   store: postgresStore(pool),
   name: 'run',
   machine: runMachine,
+  ...versions,
   finishedChildren: 'drop',
   fields: ({ context }) => ({ author: context.author }),
   actors: { ask: { timeoutMs: Number(MODEL_TIMEOUT_MS) } },

@@ -3,6 +3,7 @@ import { serveEntities } from 'synod/entities/http';
 import * as v from 'valibot';
 import { cards, products } from './catalog.ts';
 import { centsOf, orderMachine } from './order.ts';
+import { versions } from './order.versions.ts';
 import { userOf } from './users.ts';
 
 type Instance = Pick<EntitiesOptions, 'system' | 'store' | 'url'>;
@@ -18,6 +19,8 @@ export function openOrders(instance: Instance, actors: Actors = {}) {
     ...instance,
     name: 'order',
     machine: orderMachine.provide({ actors }),
+    // After a change of the machine, `npx synod shape` updates these, and drafts a migration if one is needed.
+    ...versions,
     // A call that the bank does not answer in time fails, and takes the machine's `onError`.
     actors: { charge: { timeoutMs: 10_000 }, refund: { timeoutMs: 10_000 } },
     // Spawned children leave the snapshot when they have finished. Use 'keep' if the machine looks them up.

@@ -3,6 +3,7 @@ import { type StoredMachine, storedMachine } from 'synod/stored';
 import { DataSource } from 'typeorm';
 import { Mailer } from './mailer';
 import { orderMachine } from './order.machine';
+import { versions } from './order.machine.versions';
 import { orderRows } from './order.rows';
 import { Payment } from './payment.entity';
 
@@ -19,7 +20,7 @@ export class OrdersService {
     const machine = orderMachine.provide({
       actions: { sendReceipt: ({ context }) => mailer.sendReceipt(context.id) },
     });
-    this.orders = storedMachine({ machine, ...orderRows(database.manager) });
+    this.orders = storedMachine({ machine, ...versions, ...orderRows(database.manager) });
   }
 
   async create(id: string, payWithinMs = HALF_AN_HOUR_MS) {
