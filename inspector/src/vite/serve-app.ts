@@ -5,7 +5,7 @@ import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { Plugin, ViteDevServer } from 'vite';
 import { isDevelopment } from './client.ts';
-import { followShapes } from './update-shapes.ts';
+import { ShapeFollower } from './update-shapes.ts';
 
 /** Vite drops its own list when a config has one, so the plugin repeats it. */
 const DENIED_BY_VITE = ['.env', '.env.*', '*.{crt,pem,key,p12,pfx,cer,der}', '.npmrc', '.yarnrc.yml', '**/.git/**'];
@@ -19,15 +19,14 @@ const isOfStorage = (path: string, stats?: Stats): boolean =>
 /** The servers whose last load of an app has failed. */
 const failed = new WeakSet<ViteDevServer>();
 
-/** For each server, a function that waits until the app's modules of versions are up to date. */
-const shapesOf = new WeakMap<ViteDevServer, () => Promise<void>>();
+const shapesOf = new WeakMap<ViteDevServer, ShapeFollower>();
 
 /**
  * Vite keeps a module's error until its file changes, although the cause may lie elsewhere.
  * Only the failed modules run again, because the others may have opened pools or ports.
  */
 async function loadModule(server: ViteDevServer, file: string) {
-  await shapesOf.get(server)?.();
+  await shapesOf.get(server)?.upToDate();
   if (failed.delete(server)) {
     const { moduleGraph } = server;
     const modules = [...moduleGraph.idToModuleMap.values()].filter(({ ssrError }) => ssrError);
@@ -79,7 +78,7 @@ export function serveApp(path: string, options: { readonly prefix?: string } = {
     async configureServer(server) {
       const file = resolve(server.config.root, path);
       if (!existsSync(file)) throw new SynodError('MODULE_NOT_FOUND', `serveApp cannot find the module ${file}.`);
-      shapesOf.set(server, followShapes(server));
+      shapesOf.set(server, new ShapeFollower(server, file));
       const { getRequestListener } = await import('@hono/node-server');
       const answer = async ({ url, method, headers, body, signal }: Request, env: object) => {
         // The adapter's request is an imitation, which Node's `fetch` and `new Request` refuse.
