@@ -6,23 +6,19 @@ import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { emptyDirectory } from '@synod/test-support/command/synod';
+import { applyDiff } from '@synod/test-support/command/walkthrough';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
 import getPort from 'get-port';
 import { afterAll, describe, expect, it, onTestFinished, type TestContext, vi } from 'vitest';
 import { startLoad } from './support/load.ts';
 import { uninstall } from './support/project.ts';
 import { deployBlock, startProxy } from './support/proxy.ts';
-import { outputOf, shopFolder, startShop } from './support/shop.ts';
+import { shell } from './support/shell.ts';
+import { edit, outputOf, shopFolder, startShop } from './support/shop.ts';
 
 afterAll(uninstall);
 
 const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000, interval: 50 });
-
-async function edit(folder: string, file: string, from: string | RegExp, to: string): Promise<void> {
-  const text = await readFile(join(folder, file), 'utf8');
-  expect(text).toMatch(from);
-  await writeFile(join(folder, file), text.replace(from, to));
-}
 
 /** A route that knows no keys, and whose 503 comes after its effect. */
 const CARELESS_ROUTE = `app.post('/careless/:id', async (c) => {
@@ -33,17 +29,20 @@ const CARELESS_ROUTE = `app.post('/careless/:id', async (c) => {
 async function versionOne(): Promise<string> {
   const folder = await shopFolder();
   const routes = `import { userOf } from './users.ts';\n${deployBlock('isTooNew')}\n${CARELESS_ROUTE}`;
-  await edit(folder, 'server.ts', /^listen\(/m, `${routes}\n$&`);
+  await edit(folder, 'server.ts', [/^listen\(/m, `${routes}\n$&`]);
   return folder;
 }
 
 async function versionTwo(): Promise<string> {
   const folder = await versionOne();
-  await edit(folder, 'order.ts', /\bcart\b/g, 'basket');
-  await edit(folder, 'api.ts', "name: 'order',", '$& ...versions,');
-  await edit(folder, 'api.ts', 'export function openOrders', `${deployBlock('migrate:')}\n$&`);
+  await edit(folder, 'order.ts', [/\bcart\b/g, 'basket']);
+  const command = shell(folder, 'synod shape');
+  expect([await command.status, command.output]).toEqual([1, expect.stringContaining('with 1 question')]);
+  const module = join(folder, 'order.versions.ts');
+  await writeFile(module, applyDiff(await readFile(module, 'utf8'), deployBlock('cart: TODO')));
+  await edit(folder, 'order.versions.ts', [/^throw .*/m, '']);
   // Like an app with further kinds, it needs time after it has taken its share of the orders.
-  await edit(folder, 'server.ts', /^listen\(/m, 'await new Promise((resolve) => setTimeout(resolve, 1_500));\n$&');
+  await edit(folder, 'server.ts', [/^listen\(/m, 'await new Promise((resolve) => setTimeout(resolve, 1_500));\n$&']);
   return folder;
 }
 

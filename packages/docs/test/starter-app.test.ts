@@ -13,10 +13,10 @@ import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
 import { read } from '../src/pages.ts';
 import { ROOT } from '../src/paths.ts';
-import { imitateCompose } from './support/compose.ts';
+import { buildImage, imitateCompose } from './support/compose.ts';
 import { installedApp, installedSynod, uninstall } from './support/project.ts';
 import { shell } from './support/shell.ts';
-import { outputOf, SHOP } from './support/shop.ts';
+import { edit, outputOf, SHOP } from './support/shop.ts';
 
 afterAll(uninstall);
 
@@ -149,6 +149,12 @@ describe('synod new --app', () => {
 });
 
 describe('the page "Deploy"', () => {
+  it('builds no image with an outdated module of versions', async () => {
+    const app = await newApp();
+    await edit(app, 'order.ts', ['  note: string;', '  note: string | null;']);
+    await expect(buildImage(app)).rejects.toThrow('order.versions.ts is outdated');
+  }, 900_000);
+
   it('runs two instances in two network namespaces, and replaces both without a loss', async ({ skip }) => {
     skip(lacksPostgres || networkLacks() !== undefined);
     const [start = '', replace = '', ...others] = scriptsOf('deploy').filter((text) => text.includes('docker compose'));

@@ -26,7 +26,8 @@ const quoted = (words: readonly string[]) => words.map((word) => `'${word.replac
 const pairsIn = (text = ''): Variables =>
   Object.fromEntries([...text.matchAll(/\b([A-Z_]+)(?:: |=)([^\s,]+)/g)].map(([, name, value]) => [name, value]));
 
-async function buildImage(app: string, dockerfile: string): Promise<string> {
+export async function buildImage(app: string): Promise<string> {
+  const dockerfile = await readFile(join(app, 'Dockerfile'), 'utf8');
   const image = await emptyDirectory();
   const ignored = (await readFile(join(app, '.dockerignore'), 'utf8')).trim().split('\n');
   const excluded = quoted(ignored.map((line) => `--exclude=./${line.replaceAll('/', '')}`));
@@ -104,7 +105,7 @@ export async function imitateCompose(app: string) {
 
   async function compose([action, ...words]: string[]) {
     // The app does not change, so one build is enough.
-    if (action === 'build' || words.includes('--build')) image ||= await buildImage(app, dockerfile);
+    if (action === 'build' || words.includes('--build')) image ||= await buildImage(app);
     if (action === 'build') return;
     expect([action, ...words]).toEqual(expect.arrayContaining(['up', '--detach', '--wait']));
     secrets = pairsIn(await readFile(join(app, '.env'), 'utf8'));

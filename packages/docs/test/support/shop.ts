@@ -1,9 +1,10 @@
-import { cp } from 'node:fs/promises';
+import { cp, readFile, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect } from 'vitest';
 import { read } from '../../src/pages.ts';
 import { ROOT } from '../../src/paths.ts';
-import { installedApp } from './project.ts';
+import { installedApp, installedSynod } from './project.ts';
 import { shell } from './shell.ts';
 
 export const SHOP = 'packages/examples/apps/shop';
@@ -13,6 +14,26 @@ export async function shopFolder(): Promise<string> {
   const folder = await installedApp();
   await cp(join(ROOT, SHOP), folder, { recursive: true });
   return folder;
+}
+
+/** The minimal app, as `synod new` writes it. */
+export async function minimalFolder(): Promise<string> {
+  const folder = await emptyDirectory();
+  expect(await installedSynod('new', folder, '--app', '--minimal')).toMatchObject({ code: 0 });
+  await symlink(join(await installedApp(), 'node_modules'), join(folder, 'node_modules'));
+  return folder;
+}
+
+/** Makes the changes in one write, so that a dev server sees all of them or none. */
+export async function edit(folder: string, file: string, ...changes: [from: string | RegExp, to: string][]) {
+  const path = join(folder, file);
+  let text = await readFile(path, 'utf8');
+  for (const [from, to] of changes) {
+    expect(text).toMatch(from);
+    text = text.replace(from, to);
+  }
+  await writeFile(`${path}.new`, text);
+  await rename(`${path}.new`, path);
 }
 
 export async function outputOf(folder: string, script: string): Promise<string> {
