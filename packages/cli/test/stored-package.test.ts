@@ -65,12 +65,39 @@ const FILES = {
     console.log(state);`,
 };
 
+/** A machine that needs a module of versions, and a server that shows its context. */
+const CART_FILES = {
+  'cart.ts': `import { setup } from 'xstate';
+    export const cart = setup({ types: { context: {} as { items: string[] } } }).createMachine({
+      context: () => ({ items: [] }),
+    });`,
+  'carts.js': `import { storedMachine } from 'synod/stored';
+    import { cart } from './cart.ts';
+    import { versions } from './cart.versions.ts';
+    import { rows } from './rows.js';
+    const carts = storedMachine({ machine: cart, ...versions, ...rows });
+    export default async () => Response.json((await carts.create('17')).snapshot.context);`,
+};
+
 const page = await readFile(join(ROOT, 'packages/docs/book/small-package.md'), 'utf8');
-const [INSTALL = '', DEPLOY = ''] = page.match(/(?<=^```sh\n).*?(?=^```$)/gms) ?? [];
+const [INSTALL = '', DEPLOY = '', SHAPE = ''] = page.match(/(?<=^```sh\n).*?(?=^```$)/gms) ?? [];
 
 const open = useBrowser();
 let app: string;
 const run = (command: string, folder = app) => runInCleanShell(folder, 'sh', '-ec', command);
+
+/** Starts Vite's dev server in the app, and returns its address. */
+async function startVite(): Promise<string> {
+  const port = await freeLoopbackPort();
+  const url = `http://127.0.0.1:${port}`;
+  const args = ['node_modules/vite/bin/vite.js', '--host', '127.0.0.1', '--port', `${port}`, '--strictPort'];
+  const vite = spawn(process.execPath, args, { cwd: app, env: { PATH: process.env.PATH }, stdio: 'ignore' });
+  onTestFinished(async () => {
+    if (vite.kill('SIGKILL')) await once(vite, 'exit');
+  });
+  await expect.poll(() => fetch(`${url}/@vite/client`).then(({ ok }) => ok)).toBe(true);
+  return url;
+}
 
 async function write(folder: string, files: Record<string, string>): Promise<void> {
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
@@ -83,6 +110,8 @@ beforeAll(async () => {
   const full = await packTarballInto(app);
   await run(`npm install ${full} xstate@5 && npm install --save-dev vitest@5 vite@8 @types/node@26`);
   await run(INSTALL.replace('/path/to/synod-VERSION.tgz', full).replaceAll('VERSION', VERSION));
+  await write(app, CART_FILES);
+  await run(SHAPE);
 }, 1_200_000);
 
 afterAll(() => rm(app, { recursive: true, force: true }));
@@ -93,6 +122,10 @@ it('a server installs less than 5 MB without scripts, and runs a stored machine'
   await write(server, FILES);
   await run(DEPLOY, server);
   expect(await run('node server.js', server)).toBe('paid\n');
+  for (const file of [...Object.keys(CART_FILES), 'cart.versions.ts'])
+    await copyFile(join(app, file), join(server, file));
+  await write(server, { 'cart-server.js': "import get from './carts.js';\nconsole.log(await (await get()).text());" });
+  expect(await run('node cart-server.js', server)).toBe('{"items":[]}\n');
 
   const installed = JSON.parse(await readFile(join(server, 'node_modules/.package-lock.json'), 'utf8')).packages;
   const names = ['@standard-schema/spec', 'croner', 'synod', 'xstate'];
@@ -152,7 +185,21 @@ it('the declarations of both packages compile', async () => {
       void checkMachine();`,
   });
   const options = '--noEmit --strict --module nodenext --allowImportingTsExtensions --types node';
-  expect(await run(`npx --no -- tsc ${options} types.ts || true`)).toBe('');
+  expect(await run(`npx --no -- tsc ${options} types.ts cart.versions.ts || true`)).toBe('');
+});
+
+it('serveApp records an edit of the machine with the command of the full package', async () => {
+  const { 'cart.ts': cart } = CART_FILES;
+  const module = await readFile(join(app, 'cart.versions.ts'), 'utf8');
+  onTestFinished(() => write(app, { 'cart.ts': cart, 'cart.versions.ts': module }));
+  await write(app, {
+    'vite.config.js': "import { serveApp } from 'synod/vite';\nexport default { plugins: [serveApp('carts.js')] };",
+  });
+  const url = await startVite();
+  const context = async () => (await fetch(`${url}/api/`)).text();
+  expect(await context()).toBe('{"items":[]}');
+  await write(app, { 'cart.ts': cart.replace('string[]', '$&; tip: number').replace('items: []', '$&, tip: 0') });
+  await expect.poll(context, { timeout: 60_000 }).toBe('{"items":[],"tip":0}');
 });
 
 it("Vite's plugin shows the steps of a stored machine, and leaves the inspector out of a build", async (context) => {
@@ -166,14 +213,7 @@ it("Vite's plugin shows the steps of a stored machine, and leaves the inspector 
   await run('npx vite build');
   expect(await run('cat dist/assets/*.js')).not.toContain('WebSocket');
 
-  const port = await freeLoopbackPort();
-  const url = `http://127.0.0.1:${port}`;
-  const args = ['node_modules/vite/bin/vite.js', '--host', '127.0.0.1', '--port', `${port}`, '--strictPort'];
-  const vite = spawn(process.execPath, args, { cwd: app, env: { PATH: process.env.PATH }, stdio: 'ignore' });
-  onTestFinished(async () => {
-    if (vite.kill('SIGKILL')) await once(vite, 'exit');
-  });
-  await expect.poll(() => fetch(url).then(({ ok }) => ok)).toBe(true);
+  const url = await startVite();
   await (await open(context, url)).page.getByText('paid').waitFor();
   await (await open(context, `${url}/__synod/`)).page.getByText('PAY').first().waitFor();
 });
