@@ -27,7 +27,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   import: 'existing snapshots createFrom getPersistedSnapshot export backfill status column trigger',
   web: 'http rest endpoint frontend ui authentication authorization permissions realtime',
   lists: 'llm tokens streaming pagination search text date range',
-  migrations: 'migrate version versioning schema evolve change definition',
+  migrations: 'migrate shape version versioning schema evolve change definition',
   'test-entities': 'fake timers mock clock',
   deploy: 'production docker kubernetes scale horizontally multiple servers postgres connection configure',
   'connect-instances': 'transport faster address',
