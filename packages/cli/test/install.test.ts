@@ -91,6 +91,7 @@ async function app(source: string, ...flags: string[]): Promise<string> {
     for (const name of names)
       await writeFile(join(folder, name), blocks.find(({ info }) => info === name)?.text ?? name);
   }
+  await runInCleanShell(folder, 'npx', '--no', '--', 'synod', 'shape', 'server/order.ts');
   const compilerOptions = {
     module: 'NodeNext',
     target: 'ES2023',

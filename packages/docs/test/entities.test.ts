@@ -28,8 +28,12 @@ describe('the shop example', { tags: 'exhaustive' }, () => {
         2: { context: (old) => ({ ...emptyOrder, ...old }) },
       },`;
     const api = read(`${SHOP}/api.ts`).replace('orderMachine }', 'emptyOrder, orderMachine }');
-    await writeFile(join(folder, 'api.ts'), api.replace("name: 'order',", `$& ${migrations}`));
+    const released = api.replace('...versions,', migrations).replace(/^import \{ versions .*/m, '');
+    await writeFile(join(folder, 'api.ts'), released);
     await writeFile(join(folder, 'order.ts'), `${read(`${SHOP}/order.ts`)}export { emptyOrder };`);
+    const output = await outputOf(folder, 'rm order.versions.ts\nsynod shape order.ts');
+    expect(output).toContain('It has taken over version 3 and the migrations from api.ts');
+    await writeFile(join(folder, 'api.ts'), read(`${SHOP}/api.ts`));
     const { json } = await startShop(folder);
     expect(await json('GET', 'expired')).toMatchObject({ view: { state: 'expired' } });
     expect(await json('GET', 'paid')).toMatchObject({ view: { state: 'paid', receipt: 'receipt for paid' } });
@@ -142,6 +146,8 @@ describe.skipIf(lacksPostgres)('entities in an installed app', { tags: 'exhausti
     const nats = await startNatsServer(context);
     const [folder, postgres] = await Promise.all([shopFolder(), startPostgres()]);
     await writeFile(join(folder, 'app.ts'), read('packages/docs/test/support/entities-app.ts.txt'));
+    await writeFile(join(folder, 'machine.ts'), read('packages/docs/test/support/entities-machine.ts.txt'));
+    await outputOf(folder, 'synod shape machine.ts');
     expect(await typeErrors(folder, ['app.ts', 'server.ts'])).toEqual([]);
     const output = await outputOf(folder, `jiti app.ts ${postgres.url} ${nats.url}`);
     expect(output.match(/^\w+ passed$/gm)).toEqual(['local passed', 'replicated passed', 'postgres passed']);

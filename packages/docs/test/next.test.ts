@@ -12,7 +12,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { expectServerCodeOnlyIn, frameworkGuide, startGuideServer, writeAppFiles } from './support/frameworks.ts';
 import { shell } from './support/shell.ts';
 
-const { files, commands } = frameworkGuide('Next.js');
+const { files, record, commands } = frameworkGuide('Next.js');
 const [build = '', start = ''] = commands;
 
 /**
@@ -51,7 +51,7 @@ async function installAndBuild() {
   await writeAppFiles(folder, { ...files, ...TEST_FILES });
   const flags = ['--no-audit', '--no-fund', '--prefer-offline', '--ignore-scripts'];
   await runInCleanShell(folder, 'npm', 'install', ...flags, await packTarball(), ...PACKAGES, ...TYPES);
-  const command = shell(folder, `${OFFLINE} DATABASE_URL= ${build}`);
+  const command = shell(folder, `${record}${OFFLINE} DATABASE_URL= ${build}`);
   expect(await command.status, command.output).toBe(0);
   return { output: command.output, hasData: existsSync(join(folder, 'data')) };
 }

@@ -18,8 +18,9 @@ import {
 import { typeErrors } from './support/play.ts';
 import { importInApp, installedApp, uninstall } from './support/project.ts';
 import { shell } from './support/shell.ts';
+import { outputOf } from './support/shop.ts';
 
-const { files, commands } = frameworkGuide('Vite and Hono');
+const { files, record, commands } = frameworkGuide('Vite and Hono');
 const [dev = '', ...production] = commands;
 const IDS = Array.from({ length: 100 }, (_, at) => String(at));
 
@@ -28,6 +29,7 @@ afterAll(uninstall);
 async function viteApp(): Promise<string> {
   const folder = await installedApp();
   await writeAppFiles(folder, files);
+  await outputOf(folder, record);
   return folder;
 }
 

@@ -60,7 +60,7 @@ it("the book's webhook is repeated until its parked booking is resumed", { tags:
   await followPage(PAGE, [
     ...files,
     { language: 'ts', info: 'parked.ts', text: SCRIPT, line: 0 },
-    { language: 'sh', info: '', text: 'npx jiti parked.ts', line: 0 },
+    { language: 'sh', info: '', text: 'npx synod shape booking.ts\nnpx jiti parked.ts', line: 0 },
     { language: 'text', info: '', text: OUTPUT, line: 0 },
   ]);
 });

@@ -9,18 +9,22 @@ export const PATIENCE = { timeout: 60_000 };
 
 const SHARED_WITH_NEXT = ['server/order.ts', 'server/setup.ts', 'server/shop.ts', 'ui/order.tsx'];
 
-/** The files of the book's web app, and the commands that build and start it. The reference adapts it to Next.js. */
+/**
+ * The files of the book's web app, the command that writes its module of versions, and those that build and start it.
+ * The reference adapts it to Next.js.
+ */
 export function frameworkGuide(framework: 'Vite and Hono' | 'Next.js') {
   const book = fencedBlocksOf(read('packages/docs/book/web.md'));
   const [, next = ''] = read('packages/docs/reference/entities-http.md').split('\n## Next.js\n');
   const shared = book.filter(({ info }) => SHARED_WITH_NEXT.includes(info));
+  const record = book.find(({ text }) => text.startsWith('npx synod shape server/'))?.text ?? expect.unreachable();
   const files: Record<string, string> = {};
   const commands: string[] = [];
   for (const { language, info, text } of framework === 'Next.js' ? [...shared, ...fencedBlocksOf(next)] : book) {
     if (language !== 'sh') files[info] = language === 'diff' ? applyDiff(files[info] ?? '', text) : text;
-    else if (!text.startsWith('npm install')) commands.push(...text.trim().split('\n'));
+    else if (!text.startsWith('npm install') && text !== record) commands.push(...text.trim().split('\n'));
   }
-  return { files, commands };
+  return { files, record, commands };
 }
 
 export async function writeAppFiles(folder: string, files: Record<string, string>): Promise<void> {
