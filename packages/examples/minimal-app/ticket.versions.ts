@@ -22,6 +22,7 @@ const shapeV1 = {
 };
 
 // The current version
+// This line differs for each change (58bb9f8a), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 

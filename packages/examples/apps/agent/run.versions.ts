@@ -34,6 +34,7 @@ const shapeV1 = {
 };
 
 // The current version
+// This line differs for each change (d1f16db6), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 

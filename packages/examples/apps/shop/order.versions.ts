@@ -82,6 +82,7 @@ const shapeV1 = {
 };
 
 // The current version
+// This line differs for each change (ea6b908d), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 
