@@ -12,7 +12,7 @@ import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { uninstall } from './support/project.ts';
 import { deployBlock, startProxy } from './support/proxy.ts';
 import { shell } from './support/shell.ts';
-import { shopFolder, startShop } from './support/shop.ts';
+import { outputOf, shopFolder, startShop } from './support/shop.ts';
 
 afterAll(uninstall);
 const open = useBrowser();
@@ -77,6 +77,7 @@ it.skipIf(lacksPostgres)(
     const file = join(folder, 'order.ts');
     const bug = "50: { guard: () => { if (process.env.BUG) throw new Error('planted bug'); return false; } }";
     await writeFile(file, (await readFile(file, 'utf8')).replace("day: 'expired'", `$&, ${bug}`));
+    await outputOf(folder, 'synod shape');
     const ports = [await getPort({ host: '127.0.0.1' }), await getPort({ host: '127.0.0.1' })];
     const start = (PORT?: number, BUG = '') => startShop(folder, postgres.url, { PORT, OPERATOR_SECRET, BUG });
     const olds = await Promise.all(ports.map((port) => start(port, 'yes')));

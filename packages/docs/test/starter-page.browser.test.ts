@@ -68,6 +68,7 @@ it('the printed dashboard resumes a parked order', { timeout: 240_000 }, async (
   const file = join(folder, 'order.ts');
   const bug = "50: { guard: () => { if (process.env.BUG) throw new Error('planted bug'); return false; } }";
   await writeFile(file, (await readFile(file, 'utf8')).replace("day: 'expired'", `$&, ${bug}`));
+  await outputOf(folder, 'synod shape');
   const buggy = await startShop(folder, '', { BUG: 'yes' });
   await buggy.request('PUT', 'broken');
   await expect.poll(buggy.output, { timeout: 120_000, interval: 500 }).toContain('is parked');
