@@ -9,12 +9,16 @@ export type ContextV1 = { owner: string; text: string };
 export type TypesV1 = {
   context: ContextV1;
   input: { owner: string };
-  events: { EDIT: { text: string }; CLOSE: {}; REOPEN: {} };
-  actors: {};
+  events: {
+    EDIT: { text: string };
+    CLOSE: Record<never, never>;
+    REOPEN: Record<never, never>;
+  };
+  actors: Record<never, never>;
 };
 
 const shapeV1 = {
-  id: '94de7ac8',
+  id: '7205f613',
   states: { '': { id: 'ticket' }, open: {}, closed: { after: ['604800000'] }, archived: { type: 'final' } },
   events: ['CLOSE', 'EDIT', 'REOPEN'],
   fields: { owner: 'string', text: 'string' },
@@ -22,7 +26,7 @@ const shapeV1 = {
 };
 
 // The current version
-// This line differs for each change (58bb9f8a), so that the changes of two branches conflict.
+// This line differs for each change (0049a536), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 

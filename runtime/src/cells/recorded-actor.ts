@@ -10,6 +10,9 @@ export interface RecordedActor {
   readonly version: number;
   /** The option `version` of `spawn`. */
   readonly machineVersion?: number;
+  /** The id of its recorded shape, or else the outlines of its initial contexts. */
+  readonly shape?: ActorRecord['shape'];
+  readonly outlines?: ActorRecord['outlines'];
   readonly status: string;
   readonly value: StateValue;
   /** The machine's context. A protocol with durable fields keeps only those, and resumes as after a crash. */
@@ -35,9 +38,19 @@ export function recordActor({ snapshot, timers, ...rest }: ActorRecord, now: num
 
 /** The inverse of `recordActor`. */
 export function toStoredActor(
-  { version, machineVersion, unnamed, timers, traits, schedules, ...snapshot }: RecordedActor,
+  { version, machineVersion, shape, outlines, unnamed, timers, traits, schedules, ...snapshot }: RecordedActor,
   now: number,
 ): ActorRecord {
   const due = timers.map(({ leftMs, ...timer }) => ({ dueAt: now + leftMs, ...timer }));
-  return { version, machineVersion, unnamed, snapshot, timers: due, traits, schedules } as unknown as ActorRecord;
+  return {
+    version,
+    machineVersion,
+    shape,
+    outlines,
+    unnamed,
+    snapshot,
+    timers: due,
+    traits,
+    schedules,
+  } as unknown as ActorRecord;
 }

@@ -51,7 +51,7 @@ export function answersAfter(
 }
 
 /** A patch names fields by their position, so the fields of this snapshot are part of the row's format. */
-const patchedFieldsOf = ({ runs: _, readable: __, ...snapshot }: StoredSnapshot): StoredSnapshot => snapshot;
+const patchedFieldsOf = ({ runs, readable, shape, outline, ...snapshot }: StoredSnapshot): StoredSnapshot => snapshot;
 
 export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, freeBytes: number): Uint8Array[] {
   const patches: Uint8Array[] = [];

@@ -85,7 +85,8 @@ describe.each(releasesFrom('0.6.0'))('deadlines, schedules and dropped fields th
     async function spawn(restart: Restart, build: Build, version: keyof typeof VERSIONS, aheadMs = 0) {
       const [{ system }] = await restart(build, aheadMs);
       const input = { note: NOTES.small, endsAt: Date.now() + HOUR_MS };
-      return system.spawn('plan', planOf(build), { persist: true, input, ...VERSIONS[version] });
+      const unchecked = build === NEW_BUILD && { uncheckedShape: true };
+      return system.spawn('plan', planOf(build), { persist: true, input, ...VERSIONS[version], ...unchecked });
     }
     const { restart } = await storedDeployment(release, 'local', 'actor', async (restart, old) => {
       const first = await spawn(restart, old, 'first');

@@ -9,12 +9,16 @@ export type ContextV1 = { author: string; prompt: string; answer: string | null 
 export type TypesV1 = {
   context: ContextV1;
   input: { author: string; prompt: string };
-  events: { CANCEL: {}; APPROVE: {}; REJECT: {} };
+  events: {
+    CANCEL: Record<never, never>;
+    APPROVE: Record<never, never>;
+    REJECT: Record<never, never>;
+  };
   actors: { charge: { input: string }; ask: { input: string }; refund: { input: string } };
 };
 
 const shapeV1 = {
-  id: '788f1a5d',
+  id: '68441f9b',
   states: {
     '': { id: 'run' },
     charging: { invoke: { '0.run.charging': 'charge' } },
@@ -34,7 +38,7 @@ const shapeV1 = {
 };
 
 // The current version
-// This line differs for each change (d1f16db6), so that the changes of two branches conflict.
+// This line differs for each change (45bef9d3), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 

@@ -25,8 +25,8 @@ export type TypesV1 = {
     ADD: { item: string };
     REMOVE: { item: string };
     PAY: { card: string; cents: number };
-    RETRY: {};
-    REFUND: {};
+    RETRY: Record<never, never>;
+    REFUND: Record<never, never>;
     NOTE: { text: string };
   };
   actors: {
@@ -38,7 +38,7 @@ export type TypesV1 = {
 };
 
 const shapeV1 = {
-  id: '0770cf04',
+  id: '4f4d4928',
   states: {
     '': { id: 'order' },
     cart: { after: ['day'] },
@@ -82,7 +82,7 @@ const shapeV1 = {
 };
 
 // The current version
-// This line differs for each change (ea6b908d), so that the changes of two branches conflict.
+// This line differs for each change (6ca8edd6), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 

@@ -96,7 +96,7 @@ export function checkShape(machine: AnyStateMachine, versions: Versions, isDurab
   if (undeclared)
     throw new SynodError(
       'SHAPE_MISSING',
-      `The context of "${undeclared.id}" is a function, so Synod cannot tell whether stored contexts fit it. Run "npx synod shape FILE" for the module that exports "${machine.id}", and pass ...versions of the module that it writes. To run without this check, pass uncheckedShape: true.`,
+      `The context of the ${undeclared === machine ? '' : 'child '}machine "${undeclared.id}" is a function, so Synod cannot tell whether stored contexts fit it. Run "npx synod shape FILE" for the module that exports the stored machine, and pass ...versions of the module that it writes. To run without this check, pass uncheckedShape: true.`,
     );
   checked.set(machine, shape);
 }

@@ -1,8 +1,9 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { emptyDirectory } from '@synod/test-support/command/synod';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { transformSync } from 'rolldown/utils';
+import { expect } from 'vitest';
 
 const PAGE = new URL('../../../docs/book/stored.md', import.meta.url);
 
@@ -12,7 +13,12 @@ export async function filesOfBook() {
   const located = (name: string) =>
     name.startsWith('.') ? name.replace(/\.ts$/, '.mjs') : import.meta.resolve(name.replace(/^synod\//, '@synod/'));
   const blocks = (await readFile(PAGE, 'utf8')).matchAll(/^```ts (\S+)\.ts\n(.*?)^```$/gms);
-  for (const [, name, text = ''] of blocks) {
+  const files = new Map(Array.from(blocks, ([, name = '', text = '']) => [name, text]));
+  await symlink(fileURLToPath(new URL('../../node_modules', import.meta.url)), join(folder, 'node_modules'));
+  await writeFile(join(folder, 'order.ts'), files.get('order') ?? '');
+  expect(await synod('shape', join(folder, 'order.ts'))).toMatchObject({ code: 0 });
+  files.set('order.versions', await readFile(join(folder, 'order.versions.ts'), 'utf8'));
+  for (const [name, text] of files) {
     const code = text.replace(/(?<= from ')[^']+(?=';$)/gm, located);
     await writeFile(join(folder, `${name}.mjs`), transformSync(`${name}.ts`, code, { tsconfig: false }).code);
   }

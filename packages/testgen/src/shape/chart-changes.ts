@@ -46,9 +46,6 @@ export class ChartChanges {
     for (const [path, state] of Object.entries(this.#old))
       if (state.always !== 'leaves') this.#compareWork(path, state);
     for (const [path, state] of Object.entries(this.#next)) this.#noteGains(path, state);
-    this.gainsWork ||=
-      this.questions.length > 0 &&
-      Object.values(this.#next).some(({ type, ...work }) => type === 'parallel' || hasWork(work));
   }
 
   /** Asks about the states that have gone, at and below `path`. */
@@ -117,6 +114,18 @@ export class ChartChanges {
   }
 
   #askState(path: string, what: string, proposal: string | undefined): void {
+    // Without a proposal, the answer may be any state. A parallel state that loses a region may be done.
+    const target = proposal === undefined ? undefined : this.#next[proposal];
+    const slotsOf = ({ after = [], invoke = {}, always }: StateShape) => [
+      ...after,
+      ...Object.keys(invoke).map(slotOf),
+      always,
+    ];
+    const own = slotsOf(this.#old[path] as StateShape);
+    this.gainsWork ||= target
+      ? (target.type === 'parallel' && has(this.#old, proposal as string)) ||
+        slotsOf(target).some((each) => each && !own.includes(each))
+      : Object.values(this.#next).some(hasWork);
     const text = `the state ${stringLiteral(path)} ${what}. To which state do its snapshots go?`;
     this.#ask('states', path, 'state', text, proposal === undefined ? undefined : stringLiteral(proposal));
   }

@@ -235,6 +235,13 @@ it.each<[string, Source, Source]>([
   ]);
 });
 
+it.each<[string, Source, boolean]>([
+  ['keeps its timer', ["a: { on: { GO: 'c' } }, c: { after: { 5: 'a' } }"], false],
+  ['gains a timer', ["a: { on: { GO: 'c' } }, c: { after: { 3: {}, 5: 'a' } }"], true],
+])('tells whether rows need a wake if a renamed state %s', async (_, after, needsWake) => {
+  expect(await change([`${GO}, b: { after: { 5: 'a' } }`], after)).toMatchObject({ needsWake });
+});
+
 it('lets the compiler refuse a state that the machine lacks', async () => {
   const { project } = await change([`${GO}, b: {}`], ['a: { on: { GO: {} } }']);
   expect(project.answer(MODULE, "'b'").typeErrorsOf(MODULE)).toEqual([expect.stringContaining('"b"')]);

@@ -9,12 +9,12 @@ export type ContextV1 = { id: string; payWithinMs: number; items: string[] };
 export type TypesV1 = {
   context: ContextV1;
   input: { id: string; payWithinMs: number };
-  events: { ADD: { item: string }; PAY: {} };
-  actors: {};
+  events: { ADD: { item: string }; PAY: Record<never, never> };
+  actors: Record<never, never>;
 };
 
 const shapeV1 = {
-  id: '389a83b5',
+  id: 'd9a6aa9d',
   states: { '': { id: 'order' }, open: { after: ['timeToPay'] }, paid: {}, expired: {} },
   events: ['ADD', 'PAY'],
   fields: { id: 'string', payWithinMs: 'number', items: 'list' },
@@ -22,7 +22,7 @@ const shapeV1 = {
 };
 
 // The current version
-// This line differs for each change (fa702ed9), so that the changes of two branches conflict.
+// This line differs for each change (455cf96e), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 
