@@ -44,7 +44,7 @@ it('fails --check and synod check for an outdated module, until the command has 
       err: expect.stringContaining('SHAPE_OUTDATED'),
     });
   expect(text()).toBe(recorded);
-  expect(await shape(folder, '--no-draft')).toMatchObject(ending(0, "Stored contexts get 'tip': 5."));
+  expect(await shape(folder, '--no-draft')).toMatchObject(ending(0, "Stored contexts get 'tip': 5, in every state."));
   expect(await shape(folder, '--check')).toMatchObject(ending(0, 'is up to date (version 1)'));
   expect((await runInOwnProcess('check', folder)).code).toBe(0);
 });
@@ -62,6 +62,24 @@ it('fails while a change has questions, and drafts them only if it may', async (
   const drafted = { outcome: 'raised', version: 2, isWritten: true, questions: [{ kind: 'renamed field' }] };
   expect([code, JSON.parse(out)]).toMatchObject([1, { modules: [drafted] }]);
   expect(await shape(folder, '--check')).toMatchObject({ code: 1, err: expect.stringContaining('SHAPE_UNANSWERED') });
+});
+
+it('records a machine whose module calls storedMachine, but lets that module store nothing', async () => {
+  const { folder, file } = await app();
+  const stored = JSON.stringify(join(ROOT, 'packages/stored/dist/index.js'));
+  const source = (states: string, above = '', options = '', below = '') => `${above}
+    import { createMachine } from 'xstate';
+    import { storedMachine } from ${stored};
+    export const machine = createMachine({ context: () => ({ n: 1 }), initial: 'a', states: { ${states} } });
+    export const rows = storedMachine({ machine, ${options} load: async () => undefined, save: async () => true });
+    ${below}`;
+  const passing = ["import { versions } from './m.versions.ts';", '...versions,'] as const;
+  writeFileSync(file, source('a: {}'));
+  expect(await shape(file)).toMatchObject(ending(0, 'Wrote'));
+  writeFileSync(file, source('a: {}, b: {}', ...passing));
+  expect(await shape(folder)).toMatchObject(ending(0, 'Added version 2'));
+  writeFileSync(file, source('a: {}', ...passing, "await rows.create('1');"));
+  expect(await shape(folder)).toMatchObject({ code: 2, err: expect.stringContaining('starts a stored machine') });
 });
 
 it('gives two machines of one file their own modules in one call', async () => {

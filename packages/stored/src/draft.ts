@@ -1,6 +1,7 @@
 import { describeError, ENTITY_OUTBOX, fingerprintOf, isSynodError, SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
+  checkShape,
   copyData,
   type DeferredEffect,
   type DroppedFields,
@@ -98,6 +99,7 @@ export class Draft implements ActorHost {
     this.name = name;
     this.#now = now;
     const { machine, version, migrate, plainVersion } = settings;
+    checkShape(machine, settings, true);
     if (!('row' in origin)) {
       this.live = new HostedActor(machine, name, origin, this);
       this.work = new Work(now);

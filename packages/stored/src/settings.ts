@@ -5,6 +5,7 @@ import {
   type InternalActor,
   type InvalidOption,
   readRetryPolicies,
+  shapeCommand,
   warnOfUnknownNames,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
@@ -21,7 +22,8 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 type AnyOptions = StoredMachineOptions<AnyStateMachine, unknown, unknown>;
 
 /** The checked options of `storedMachine`. */
-export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'shapes' | 'plainVersion' | 'onCommit'> {
+export interface Settings
+  extends Pick<AnyOptions, 'machine' | 'migrate' | 'shapes' | 'uncheckedShape' | 'plainVersion' | 'onCommit'> {
   readonly version: number;
   readonly rows: AnyRows;
   /** The option `now`, if it is given. */
@@ -53,7 +55,8 @@ export function readSettings(options: AnyOptions): Settings {
   checkSupported(machine);
   if (!isMachine(machine)) throw invalidOption('machine', 'use the result of createMachine');
   checkVersions(options);
-  checkShape(machine, options, true);
+  // Each call checks the shape again, so nothing is stored under an outdated one.
+  if (!shapeCommand().isLoading) checkShape(machine, options, true);
   if (plainVersion !== undefined && !(Number.isInteger(plainVersion) && plainVersion >= 1 && plainVersion <= version))
     throw invalidOption('plainVersion', `use a whole number from 1 to ${version}`);
   const observe = typeof inspect === 'object' ? inspect?.next?.bind(inspect) : inspect;
@@ -67,6 +70,7 @@ export function readSettings(options: AnyOptions): Settings {
     version,
     migrate,
     shapes,
+    uncheckedShape: options.uncheckedShape,
     plainVersion,
     onCommit,
     rows: options,

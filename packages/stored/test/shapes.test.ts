@@ -10,7 +10,7 @@ const holding = (context: unknown, more = {}): AnyStateMachine =>
 
 /** A shape as `synod shape` writes it. */
 const shapeOf = (machine: AnyStateMachine, fields: object, defaults = {}, more = {}) =>
-  ({ id: JSON.stringify([fields, defaults]), ...chartShapeOf(machine), fields, defaults, ...more }) as never;
+  ({ id: JSON.stringify([fields, defaults, more]), ...chartShapeOf(machine), fields, defaults, ...more }) as never;
 
 const contextOf = async (rows: ReturnType<Table['open']>) => (await rows.get('1'))?.snapshot.context;
 
@@ -71,6 +71,24 @@ describe('a start', () => {
     );
   });
 
+  it('refuses an object as context that has other keys', () => {
+    const options = { shapes: { 1: shapeOf(holding({ total: 0 }), { total: 'number' }) } };
+    expect(() => new Table().open(holding({ cents: 0 }), options)).toThrow('the context field "cents" is new');
+  });
+
+  it.each([
+    [{ states: { cart: 'opne' } }, 'migrate.1.states leads to the state "opne"'],
+    [{ delays: { 4: 50 } }, 'migrate.1.delays leads to the timer "50"'],
+    [{ actors: { 'xstate.invoke.0.m.open': { delays: { 4: 5 } } } }, 'open.delays leads to the timer "5"'],
+  ])('refuses a migration to what its version lacks: %j', (migration, text) => {
+    const open = (own: object) =>
+      new Table().open(like({}), { version: 2, shapes: { ...shapes, 2: shapes[1] }, migrate: { 1: own } });
+    open({ states: { cart: 'open' }, delays: { 3: null, 4: 5 } });
+    expect(() => open(migration)).toThrow(
+      expect.objectContaining({ code: 'MIGRATION_INVALID', message: expect.stringContaining(text) }),
+    );
+  });
+
   it('takes other guards, actions and promises', async () => {
     const machine = like({ on: { GO: { guard: () => true, actions() {} } } });
     expect((await new Table().open(machine, { shapes }).create('1')).snapshot.value).toBe('open');
@@ -101,7 +119,7 @@ describe('an object as context', () => {
     expect(await contextOf(table.open(holding({ ...machine.config.context, tip: 0 })))).toEqual({ ...fields, tip: 0 });
   });
 
-  const changes: [string, object, object, string, (old: never) => object][] = [
+  const changes: [string, object, object, string, (old: Record<string, unknown>) => object][] = [
     [
       'a new nested field',
       { team: { ann: 'editor' } },
@@ -194,6 +212,21 @@ describe('with shapes', () => {
     expect([snapshot.context, table.errors]).toEqual([{ total: 7, tip: 1 }, []]);
   });
 
+  it('a row of a machine that has changed without the command does not get a default to convert', async () => {
+    const recorded = shapeOf(machine, { total: 'number' }, { total: 0 });
+    const renamed = holding(() => ({ cents: 500 }));
+    const table = await storedBy(renamed, { shapes: { 1: recorded } });
+    const shapes = { 1: recorded, 2: shapeOf(renamed, { cents: 'number' }) };
+    const migrate = { 1: { context: ({ total }: { total: number }) => ({ cents: 100 * total }) } };
+    for (const options of [{ shapes: { 1: recorded } }, { version: 2, shapes, migrate }])
+      await expect(table.open(renamed, options).wake('1')).rejects.toThrow('had changed without "npx synod shape"');
+    const both = { context: ({ total = 0, cents = 100 * total }) => ({ cents }) };
+    const repaired = { ...shapes, 1: shapeOf(machine, { total: 'optional' }) };
+    expect(await contextOf(table.open(renamed, { version: 2, shapes: repaired, migrate: { 1: both } }))).toEqual({
+      cents: 500,
+    });
+  });
+
   it('each migration gets the defaults of its version', async () => {
     const table = await storedBy(machine, { shapes: { 1: first } });
     const shapes = {
@@ -202,8 +235,14 @@ describe('with shapes', () => {
       3: shapeOf(machine, { all: 'number' }, { 'more.a': 1, note: '' }),
     };
     const migrate = {
-      1: { context: ({ total, tip }: never) => ({ sum: total + tip }), drops: ['total', 'tip'] },
-      2: { context: ({ sum, fee }: never) => ({ all: sum + fee, more: {} }), drops: ['sum', 'fee'] },
+      1: {
+        context: ({ total, tip }: { total: number; tip: number }) => ({ sum: total + tip }),
+        drops: ['total', 'tip'],
+      },
+      2: {
+        context: ({ sum, fee }: { sum: number; fee: number }) => ({ all: sum + fee, more: {} }),
+        drops: ['sum', 'fee'],
+      },
     };
     expect(await contextOf(table.open(machine, { version: 3, shapes, migrate }))).toEqual({
       all: 16,

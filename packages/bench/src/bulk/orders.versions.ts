@@ -6,10 +6,15 @@ import type { Migration } from 'synod';
 // Version 1
 
 export type ContextV1 = { customer: string; items: Array<{ sku: string; count: number; cents: number }> };
-export type TypesV1 = { context: ContextV1; input: ContextV1; events: {}; actors: {} };
+export type TypesV1 = {
+  context: ContextV1;
+  input: ContextV1;
+  events: Record<never, never>;
+  actors: Record<never, never>;
+};
 
 const shapeV1 = {
-  id: '07e2fb78',
+  id: '73163e3e',
   states: { '': {}, cart: {}, review: {}, shipped: {} },
   events: ['NEXT'],
   fields: { customer: 'string', items: 'list' },
@@ -17,6 +22,7 @@ const shapeV1 = {
 };
 
 // The current version
+// This line differs for each change (3e2336c5), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 
@@ -25,5 +31,4 @@ export const versions = { version: 1, shapes: { 1: shapeV1 }, migrate };
 export type States = 'cart' | 'review' | 'shipped';
 
 // The type check fails here if the machine has changed.
-export const isCurrent: import('synod').MatchesShape<typeof import('./orders.ts')['orderMachine'], TypesV1, States> =
-  true;
+export const isCurrent: import('synod').MatchesShape<(typeof import('./orders.ts'))['orderMachine'], TypesV1, States> = true;

@@ -75,7 +75,11 @@ function describe({ module, outcome, version, questions, notes, isWritten }: Res
     ];
   if (outcome === 'updated')
     return [`Updated ${module}. It keeps version ${version}, so you can roll back.`, ...remarks];
-  if (asked.length === 0) return [`Added version ${version} to ${module}. It asks nothing.`, ...remarks];
+  if (asked.length === 0)
+    return [
+      `Added version ${version} to ${module}. It asks nothing, but earlier code will not run what this version stores.`,
+      ...remarks,
+    ];
   return [
     `Added version ${version} to ${module}, with ${count}:`,
     ...asked,

@@ -1,10 +1,11 @@
 import type { AnyStateMachine } from 'xstate';
+import { processWide } from '../copies.ts';
 import { SynodError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import { isSame } from './context-parts.ts';
 import { eventDescriptorsOf } from './fit-names.ts';
 import { stateIndexOf } from './fit-states.ts';
-import { currentShapeOf, type Versions } from './migration.ts';
+import { currentShapeOf, type Migration, migrationEntry, type Versions } from './migration.ts';
 import type { MachineStateNode } from './record.ts';
 import type { ChartShape, MachineShape, Shape, StateShape } from './shape.ts';
 
@@ -32,6 +33,7 @@ const isWithin = (state: MachineStateNode | undefined, outer: MachineStateNode):
 export const chartShapeOf = (machine: AnyStateMachine): ChartShape => ({
   states: Object.fromEntries([...stateIndexOf(machine).byPath].map(([path, state]) => [path, stateShapeOf(state)])),
   events: [...new Set(eventDescriptorsOf(machine).filter((type) => !type.startsWith('xstate.')))].sort(),
+  ...(typeof machine.config.context === 'object' && { keys: Object.keys(machine.config.context ?? {}).sort() }),
 });
 
 /** The named and the inline child machines, by their `src`. A machine that runs itself or an ancestor is left out. */
@@ -44,21 +46,29 @@ export function childMachinesOf(machine: AnyStateMachine, ancestors: readonly un
   ) as [string, AnyStateMachine][];
 }
 
+/** Describes the first name that only one list has. */
+function differenceOfNames(noun: string, own: readonly string[] = [], recorded: readonly string[] = []) {
+  const name = [...own, ...recorded].find((each) => own.includes(each) !== recorded.includes(each));
+  return name === undefined ? undefined : `the ${noun} "${name}" ${own.includes(name) ? 'is new' : 'has gone'}`;
+}
+
 /** Describes the first difference between a machine and its recorded chart. */
 function differenceOf(
   machine: AnyStateMachine,
   shape: MachineShape,
   ancestors: readonly unknown[],
 ): string | undefined {
-  const { states, events } = chartShapeOf(machine);
+  const { states, events, keys } = chartShapeOf(machine);
   for (const path of Object.keys({ ...states, ...shape.states })) {
     const name = path ? `the state "${path}"` : 'the root state';
     if (!Object.hasOwn(shape.states, path)) return `${name} is new`;
     if (!Object.hasOwn(states, path)) return `${name} has gone`;
     if (!isSame(states[path], shape.states[path])) return `${name} has changed`;
   }
-  const [event] = new Set([...events, ...shape.events].filter((e) => events.includes(e) !== shape.events.includes(e)));
-  if (event !== undefined) return `the event "${event}" ${events.includes(event) ? 'is new' : 'has gone'}`;
+  const name =
+    differenceOfNames('event', events, shape.events) ??
+    (keys && shape.keys && differenceOfNames('context field', keys, shape.keys));
+  if (name) return name;
   for (const [src, child] of childMachinesOf(machine, ancestors)) {
     const own = shape.children?.[src];
     const difference = own ? differenceOf(child, own, [...ancestors, machine]) : 'all is new';
@@ -66,6 +76,35 @@ function differenceOf(
   }
   return undefined;
 }
+
+/** Describes the first state or timer to which a migration leads, and which its new version lacks. */
+function missingTargetOf(migration: Migration, next: MachineShape, place: string): string | undefined {
+  const { states = {}, delays = {}, actors = {}, ids } = migration;
+  const state = Object.values(states).find((path) => typeof path === 'string' && !Object.hasOwn(next.states, path));
+  if (state !== undefined) return `${place}.states leads to the state "${state}"`;
+  const timers = Object.values(next.states).flatMap(({ after = [] }) => after);
+  const timer = Object.values(delays).find((key) => key !== null && !timers.includes(String(key)));
+  if (timer !== undefined) return `${place}.delays leads to the timer "${timer}"`;
+  for (const [name, own] of Object.entries(actors)) {
+    const child = migrationEntry(next.children, migrationEntry(ids, name) ?? name);
+    const missing = child && missingTargetOf(own, child, `${place}.actors.${name}`);
+    if (missing) return missing;
+  }
+  return undefined;
+}
+
+/** A migration from before the first shape is not judged, because an app may have run with it for years. */
+function checkTargets({ shapes = {}, migrate = {} }: Versions): void {
+  for (const [from, migration] of Object.entries(migrate)) {
+    const to = Number(from) + 1;
+    const missing = shapes[to - 1] && shapes[to] && missingTargetOf(migration, shapes[to], `migrate.${from}`);
+    if (missing)
+      throw new SynodError('MIGRATION_INVALID', `Invalid version or migration: ${missing}, which version ${to} lacks.`);
+  }
+}
+
+/** `synod shape` sets `isLoading` while it loads a machine's module, whose recorded shape is then outdated or missing. */
+export const shapeCommand = (): { isLoading: boolean } => processWide('shape-command', () => ({ isLoading: false }));
 
 /** The first machine of a tree whose `context` is a function. */
 function undeclaredIn(machine: AnyStateMachine, ancestors: readonly unknown[]): AnyStateMachine | undefined {
@@ -81,7 +120,7 @@ const checked = new WeakMap<AnyStateMachine, Shape | null>();
 /**
  * Refuses to start a machine whose changes a restore could not notice. Without `isDurable`, nothing that it stores
  * outlives the process, so it needs no shape.
- * @throws SynodError `SHAPE_OUTDATED`, `SHAPE_MISSING`.
+ * @throws SynodError `SHAPE_OUTDATED`, `SHAPE_MISSING`, `MIGRATION_INVALID`.
  */
 export function checkShape(machine: AnyStateMachine, versions: Versions, isDurable: boolean): void {
   const shape = currentShapeOf(versions) ?? null;
@@ -90,8 +129,9 @@ export function checkShape(machine: AnyStateMachine, versions: Versions, isDurab
   if (difference)
     throw new SynodError(
       'SHAPE_OUTDATED',
-      `The machine "${machine.id}" differs from its recorded shape: ${difference}. Run "npx synod shape", and commit the module that it writes.`,
+      `The machine "${machine.id}" differs from its recorded shape: ${difference}. Run "npx synod shape", and commit the module that it writes. If that changes nothing, see "npx synod explain SHAPE_OUTDATED".`,
     );
+  checkTargets(versions);
   const undeclared = !shape && undeclaredIn(machine, []);
   if (undeclared)
     throw new SynodError(

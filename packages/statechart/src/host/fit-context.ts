@@ -147,6 +147,13 @@ class ContextFitter {
       );
     const whole = this.#route.isPlain && this.#last === undefined ? this.#withOmitted(given, own) : given;
     const lacking = Object.keys(own.defaults).filter((path) => isLacking(whole, path));
+    // No step removes a top-level field, so the machine that has stored this context did not have its recorded shape.
+    const isOwn = index === 0 && isChecked && isRecorded;
+    const foreign = isOwn && lacking.find((name) => name in own.fields && !mayBeUndefined(own.fields[name]));
+    if (foreign)
+      throw new UnconvertedError(
+        `${CONTEXT_MISFIT} lacks the field "${foreign}", because the machine had changed without "npx synod shape"; run that, and see "npx synod explain SNAPSHOT_MISMATCH"`,
+      );
     const context = lacking.reduce((each, path) => withField(each, path, copyOfInitial(own.defaults[path])), whole);
     this.added.push(...lacking);
     if (index === 0 && isChecked) return context;

@@ -5,7 +5,7 @@ export { hasRules } from '../live/needs-actor.ts';
 export { actionsAndInvokesOf } from '../supported.ts';
 export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
-export { chartShapeOf, checkShape, childMachinesOf } from './check-shape.ts';
+export { chartShapeOf, checkShape, childMachinesOf, shapeCommand } from './check-shape.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { isSame, withDefaults, without as withoutPaths } from './context-parts.ts';

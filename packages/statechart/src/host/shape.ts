@@ -24,6 +24,8 @@ export interface ChartShape {
   readonly states: Readonly<Record<string, StateShape>>;
   /** The event types and wildcards that have a transition. */
   readonly events: readonly string[];
+  /** The top-level keys of an object as `context`. */
+  readonly keys?: readonly string[] | undefined;
 }
 
 export interface MachineShape extends ChartShape {

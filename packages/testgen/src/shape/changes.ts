@@ -24,7 +24,7 @@ const within = (names: TypeNames, old: string, next = old): TypeNames => ({
 
 /** Whether two versions have the same shape. */
 export function isSameShape(a: MachineVersion, b: MachineVersion): boolean {
-  const chartOf = ({ states, events, delayed }: MachineVersion) => canonical({ states, events, delayed });
+  const chartOf = ({ states, events, keys, delayed }: MachineVersion) => canonical({ states, events, keys, delayed });
   const isKept = ([src, child]: [string, MachineVersion]) =>
     b.children.has(src) && isSameShape(child, b.children.get(src) as MachineVersion);
   return (
@@ -44,7 +44,9 @@ export class MachineChanges {
   readonly migration: string[] = [];
   /** The values that stored contexts get for their new fields, by their paths. */
   readonly constants: ReadonlyMap<string, unknown>;
-  /** Describes those values, also for its children. */
+  /** The new top-level fields about which it asks nothing. */
+  readonly unasked: readonly string[];
+  /** Describes the `constants`, also for its children. */
   readonly filled: string[] = [];
   /** By the new `src`. */
   readonly children = new Map<string, MachineChanges>();
@@ -75,8 +77,11 @@ export class MachineChanges {
     this.gainsWork = chart.gainsWork;
     const context = this.#compareContexts(earlier);
     this.constants = context.constants;
+    this.unasked = context.unasked;
     for (const [path, value] of context.constants)
-      this.filled.push(`Stored contexts${this.#owner} get ${stringLiteral(path)}: ${displayValueOnOneLine(value)}.`);
+      this.filled.push(
+        `Stored contexts${this.#owner} get ${stringLiteral(path)}: ${displayValueOnOneLine(value)}, in every state.`,
+      );
     const events = this.#compareEvents();
     const actors = this.#compareActors(chart, earlier);
     const maps = Object.entries({ ...chart.entries, events, actors }).filter(([, entries]) => entries.length > 0);
@@ -102,7 +107,10 @@ export class MachineChanges {
     const returning = entriesOf(next)
       .map(([name]) => name)
       .filter((name) => !fieldOf(old, name) && earlier.some(({ types }) => fieldOf(fieldOf(types, 'context'), name)));
-    const changes = new ValueChanges(old, next, `the context${this.#owner}`, this.#next.initial, returning);
+    const changes = new ValueChanges(old, next, `the context${this.#owner}`, this.#next.initial, {
+      returning,
+      recent: this.#old.added ?? [],
+    });
     this.questions.push(...changes.questions);
     this.raisesVersion ||= !servesOldCode(old, next);
     return changes;
@@ -139,7 +147,7 @@ export class MachineChanges {
     this.raisesVersion ||= changed.length > 0;
     if (changed.length > 0 && !this.#owner)
       this.notes.push(
-        `The type of ${changed.join(' and of ')} has changed. If entities or SQL send that as a message, convert it in "events" or "input" of the migration.`,
+        `The type of ${changed.join(', ')} has changed. If entities or SQL send that as a message, convert it in "events" or "input" of the migration.`,
       );
     return entries;
   }

@@ -64,8 +64,10 @@ export class ChartChanges {
       !this.#isPassing(path)
     )
       return this.#askState(path, `is now a ${next.type} state`, undefined);
+    if (next?.always === 'leaves' && !this.#isPassing(path))
+      this.#askState(path, 'is now left at once, and a restore does not run its entry', path);
     if (old.type === 'parallel' && next && next.type !== 'parallel')
-      return inner.forEach((each) => void this.#askLeaves(each, 'is no longer in a region of a parallel state'));
+      return inner.forEach((each) => void this.#askLeaves(each));
     const proposal = next ? undefined : this.#successorOf(path);
     const below = Object.keys(this.#old).filter((each) => isWithin(each, path));
     if (
@@ -85,11 +87,13 @@ export class ChartChanges {
     return type === 'history' || always === 'leaves';
   }
 
-  #askLeaves(path: string, what: string): void {
+  /** Asks about the states in a region whose owner is no longer parallel. */
+  #askLeaves(path: string): void {
     const inner = childrenOf(this.#old, path);
     if (this.#isPassing(path)) return;
+    const what = has(this.#next, path) ? 'is no longer in a region of a parallel state' : 'has gone';
     if (inner.length === 0) this.#askState(path, what, undefined);
-    for (const each of inner) this.#askLeaves(each, what);
+    for (const each of inner) this.#askLeaves(each);
   }
 
   /** The only new state that has the same name, or else that stands in its place. */

@@ -16,12 +16,17 @@ export const modulesBelow = (folder: string): string[] =>
     isModuleName(path) && MACHINE_LINE.test(code) ? path : [],
   );
 
-/** The modules of versions for the machines in `file`, such as `order.versions.ts` for `order.ts`. */
-export function modulesBeside(file: string): string[] {
-  const folder = dirname(file);
-  const isOwn = (path: string) => MACHINE_LINE.exec(readFileSync(path, 'utf8'))?.[1] === `./${basename(file)}`;
-  return (existsSync(folder) ? readdirSync(folder) : [])
+/** The modules of versions in a folder, each with the path of its machine's module from there. */
+const modulesIn = (folder: string) =>
+  (existsSync(folder) ? readdirSync(folder) : [])
     .filter(isModuleName)
     .map((name) => join(folder, name))
-    .filter(isOwn);
-}
+    .map((path) => ({ path, specifier: MACHINE_LINE.exec(readFileSync(path, 'utf8'))?.[1] }));
+
+/** The modules of versions in a folder whose machine's module has been renamed, moved or deleted. */
+export const orphansIn = (folder: string): string[] =>
+  modulesIn(folder).flatMap(({ path, specifier }) => (specifier && !existsSync(join(folder, specifier)) ? path : []));
+
+/** The modules of versions for the machines in `file`, such as `order.versions.ts` for `order.ts`. */
+export const modulesBeside = (file: string): string[] =>
+  modulesIn(dirname(file)).flatMap(({ path, specifier }) => (specifier === `./${basename(file)}` ? path : []));

@@ -12,6 +12,7 @@ import { ANY, fieldOf, isOptional, isSameType, membersOf, presentOf, type Stored
 /** The part of a version that the app loads. */
 export interface ShapeData extends MachineShape {
   readonly delayed?: readonly string[];
+  readonly added?: readonly string[];
   readonly children?: Readonly<Record<string, ShapeData>>;
 }
 
@@ -83,7 +84,8 @@ export function dataOf(
   changes: MachineChanges | undefined,
   kept: ShapeData | undefined,
 ): ShapeData {
-  const { states, events, delayed, types, initial } = machine;
+  const { states, events, keys, delayed, types, initial } = machine;
+  const added = [...new Set([...(kept?.added ?? []), ...(changes?.unasked ?? [])])];
   const context = fieldOf(types, 'context') ?? ANY;
   const constants = [...(initial?.fields ?? [])].flatMap(([name, { constant }]) =>
     constant ? [[name, constant[0]]] : [],
@@ -95,20 +97,22 @@ export function dataOf(
   return {
     states,
     events,
+    ...(keys && { keys }),
     ...(delayed.length > 0 && { delayed }),
+    ...(added.length > 0 && { added }),
     fields: { ...outlineOf(context, initial, true), ...kept?.fields },
     defaults: { ...Object.fromEntries([...constants, ...(changes?.constants ?? [])]), ...kept?.defaults },
     ...(children.length > 0 && { children: Object.fromEntries(children) }),
   };
 }
 
-/** The types and the data of a version. A part that `previous` has too refers to that. */
-export function sectionOf(
-  { version, machine, data }: RecordedVersion,
+/** Declares a machine's types under names that end in `suffix`. A type that `previous` has too refers to that. */
+function typesOf(
+  machine: MachineVersion,
+  suffix: string,
   previous: RecordedVersion | undefined,
   subject: ModuleSubject,
 ): string {
-  const suffix = `V${version}`;
   const former = `V${previous?.version}`;
   const parts = ['context', 'input', 'events', 'actors'].map((name) => {
     const type = fieldOf(machine.types, name) ?? ANY;
@@ -130,11 +134,37 @@ export function sectionOf(
     [`Types${suffix}`, braced([`context: Context${suffix}`, ...fields], ';')] as const,
     ...writer.declarations(),
   ];
+  return aliases.map(([name, text]) => aliasOf(name, text, subject)).join('\n');
+}
+
+/**
+ * Lets the migration in `text` go on returning the types that `last` has now, under new names. Those of its version are
+ * about to gain a field that a context gets only after the migration.
+ */
+export function withMigratedTypes(
+  text: string,
+  last: RecordedVersion,
+  previous: RecordedVersion | undefined,
+  subject: ModuleSubject,
+): string {
+  const renamed = text.replaceAll(new RegExp(`(?<![\\w$.'"])(Context|Types)V${last.version}\\b`, 'g'), '$&Migrated');
+  if (renamed === text) return text;
+  const types = typesOf(last.machine, `V${last.version}Migrated`, previous, subject);
+  return `${renamed}\n${commented(`Version ${last.version} as the migration makes it, before its later defaults.`, types)}\n`;
+}
+
+/** The types and the data of a version. A part that `previous` has too refers to that. */
+export function sectionOf(
+  { version, machine, data }: RecordedVersion,
+  previous: RecordedVersion | undefined,
+  subject: ModuleSubject,
+): string {
+  const suffix = `V${version}`;
   const values = Object.entries(data).map(([name, value]) => {
     const isKept = canonical(value) === canonical(previous?.data[name as keyof ShapeData]);
-    return [name, isKept ? new SourceCode(`shape${former}.${name}`) : value];
+    return [name, isKept ? new SourceCode(`shapeV${previous?.version}.${name}`) : value];
   });
-  const types = aliases.map(([name, text]) => aliasOf(name, text, subject)).join('\n');
+  const types = typesOf(machine, suffix, previous, subject);
   const id = hashOf(`${suffix} ${types} ${canonical(data)}`);
   return `${sectionLineOf(version)}\n\n${types}\n\nconst shape${suffix} = ${sourceOf({ id, ...Object.fromEntries(values) })};\n`;
 }

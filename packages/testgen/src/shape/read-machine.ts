@@ -24,6 +24,8 @@ export interface MachineVersion extends ChartShape {
   /** Has the fields `context`, `input`, `events` and `actors`. That of an actor that is no machine has only `input`. */
   readonly types: StoredType;
   readonly children: ReadonlyMap<string, MachineVersion>;
+  /** The top-level fields that a recorded version has gained without a question. */
+  readonly added?: readonly string[] | undefined;
   /** What the source shows of the initial context. A recorded version has none. */
   readonly initial?: InitialValue | undefined;
 }

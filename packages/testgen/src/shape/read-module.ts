@@ -13,10 +13,13 @@ import { TODO } from './value-changes.ts';
 export const damagedError = (file: string, why: string): SynodError =>
   new SynodError('SHAPE_MODULE_INVALID', `${file} cannot be read, because ${why}.`);
 
-function machineOf({ states, events, delayed = [], children = {} }: ShapeData, types: StoredType): MachineVersion {
+function machineOf(
+  { states, events, keys, added, delayed = [], children = {} }: ShapeData,
+  types: StoredType,
+): MachineVersion {
   const childOf = ([src, data]: [string, ShapeData]) =>
     [src, machineOf(data, fieldOf(fieldOf(types, 'actors'), src) ?? ANY)] as const;
-  return { states, events, delayed, types, children: new Map(Object.entries(children).map(childOf)) };
+  return { states, events, keys, added, delayed, types, children: new Map(Object.entries(children).map(childOf)) };
 }
 
 export class VersionsModule {

@@ -1,27 +1,30 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 import { readText } from '@synod/files/internal';
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { stringLiteral } from '@synod/protocol/internal/values';
+import { shapeCommand } from '@synod/statechart/internal/host';
 import type { Program } from 'typescript/sync';
 import * as compiler from 'typescript/sync';
 import { type LoadedMachine, loadMachine } from '../load/machine.ts';
 import { machineType } from '../payloads/types/exports.ts';
 import { TypeScriptPrograms } from '../payloads/types/project.ts';
 import { isSameShape, MachineChanges } from './changes.ts';
-import { isModuleName, MACHINE_LINE, modulesBeside } from './module-files.ts';
+import { isModuleName, MACHINE_LINE, modulesBeside, orphansIn } from './module-files.ts';
 import {
   dataOf,
+  FOOTER_LINE,
   footerOf,
   headerOf,
   type ModuleSubject,
   migrationOf,
   openQuestionsLineOf,
   sectionOf,
+  withMigratedTypes,
 } from './module-text.ts';
 import { MachineReader, type MachineVersion, unreadableError } from './read-machine.ts';
 import { damagedError, VersionsModule } from './read-module.ts';
-import { fieldOf, presentOf, type StoredType } from './stored-type.ts';
+import { fieldOf, isSameType, presentOf, type StoredType } from './stored-type.ts';
 import { filesWithVersions, findHandWritten } from './take-over.ts';
 import type { Question } from './value-changes.ts';
 
@@ -45,7 +48,7 @@ export interface ShapeUpdate {
 }
 
 const WAKE_NOTE =
-  'Sleeping rows of synod/stored get the new timers and invokes only with their next call. After the deployment, call wake(id) once for each unfinished row, or set the wakeAt of those rows to now. Entities start new timers by themselves, and new invokes with migrateAll().';
+  'Sleeping rows of synod/stored get the new timers, invokes and eventless transitions only with their next call. After the deployment, call wake(id) once for each unfinished row, or set the wakeAt of those rows to now. Entities start new timers by themselves, and new invokes with migrateAll().';
 
 const shown = (path: string): string => relative(process.cwd(), path) || path;
 
@@ -69,7 +72,7 @@ export class ShapeUpdater {
     // The machine's module may import its versions, and then does not load while they have open questions.
     for (const each of known ? [known] : modulesBeside(resolve(given))) this.#checkAnswered(each);
     const source = known ? machineReferenceIn(known) : reference;
-    const loaded = await loadMachine(source);
+    const loaded = await loadUnchecked(source);
     if (loaded.isLocal || !/\.[cm]?[jt]sx?$/.test(loaded.file))
       throw unreadableError(
         `The machine must be an export of a TypeScript or JavaScript module, so that its module of versions can refer to its type.`,
@@ -133,6 +136,9 @@ export class ShapeUpdater {
   }
 
   #create(loaded: LoadedMachine, path: string, subject: ModuleSubject): ShapeUpdate {
+    // A new module would begin at version 1 again, and lack the migrations.
+    const [orphan] = orphansIn(dirname(path));
+    if (orphan) throw orphanError(orphan);
     const files = filesWithVersions(loaded.file);
     const { program, reader, node, version: machine, states, versions } = this.#read(loaded, files);
     const sources = files.flatMap((file) => program.getSourceFile(file) ?? []);
@@ -145,6 +151,11 @@ export class ShapeUpdater {
       ...(found
         ? [
             `It has taken over version ${version}${found.hasMigrations ? ' and the migrations' : ''} from ${found.place}; delete them there.`,
+          ]
+        : []),
+      ...(loaded.recipe?.args?.length && !subject.name.endsWith(')')
+        ? [
+            `It has called ${loaded.name} with made-up arguments. If they decide a state or a delay, record the machine that your app makes instead.`,
           ]
         : []),
       ...(opaque
@@ -160,7 +171,10 @@ export class ShapeUpdater {
     const module = this.#open(path, program);
     const last = module.read(module.version);
     const result = { module: shown(path), version: last.version, questions: [], notes: [] };
-    const isOwn = MACHINE_LINE.exec(readText(path))?.[2] === subject.name;
+    const text = readText(path);
+    const isOwn =
+      MACHINE_LINE.exec(text)?.[2] === subject.name &&
+      (!states || text.includes(subject.specifier, text.lastIndexOf(FOOTER_LINE)));
     if (!raises && isOwn && isSameShape(last.machine, machine)) return { ...result, outcome: 'current' };
 
     const earlier = Array.from({ length: last.version - module.first }, (_, at) => module.read(module.first + at));
@@ -181,34 +195,59 @@ export class ShapeUpdater {
     const section = sectionOf({ version, machine, data }, isRaised ? last : earlier.at(-1), subject);
     const { questions } = changes;
     const remarks = [...changes.notes, ...(changes.gainsWork ? [WAKE_NOTE] : [])];
+    const kept = module
+      .textBefore(isRaised ? 'footer' : 'section')
+      .replace(MACHINE_LINE, () => `// Machine: ${subject.specifier}#${subject.name}`)
+      .trimEnd()
+      .concat('\n');
+    const keepsTypes = isRaised || isSameType(last.machine.types, machine.types);
     const parts = [
-      module
-        .textBefore(isRaised ? 'footer' : 'section')
-        .replace(MACHINE_LINE, () => `// Machine: ${subject.specifier}#${subject.name}`)
-        .trimEnd()
-        .concat('\n'),
+      keepsTypes ? kept : withMigratedTypes(kept, last, earlier.at(-1), subject),
       questions.length > 0 && openQuestionsLineOf(basename(path)),
       isRaised && migrationOf(version, changes.migration, remarks, subject),
       section,
       footerOf(module.first, version, module.hasEarlier, section, states, subject),
     ];
-    const text = parts.filter(Boolean).join('\n');
-    const hasCarriageReturns = readFileSync(path, 'utf8').includes('\r\n');
+    const lineEnd = readFileSync(path, 'utf8').includes('\r\n') ? '\r\n' : '\n';
     return {
       ...result,
       outcome: isRaised ? 'raised' : 'updated',
       version,
       questions,
       notes: [...changes.filled, ...remarks],
-      text: hasCarriageReturns ? text.replaceAll('\n', '\r\n') : text,
+      text: parts.filter(Boolean).join('\n').replaceAll('\n', lineEnd),
     };
   }
 }
 
+/** Loads a machine whose module may call `storedMachine`. Another host would start to work, so that still refuses. */
+async function loadUnchecked(reference: string): Promise<LoadedMachine> {
+  shapeCommand().isLoading = true;
+  try {
+    return await loadMachine(reference);
+  } catch (error) {
+    const cause: unknown = Object(error).cause ?? error;
+    if (!isSynodError(cause, 'SHAPE_MISSING') && !isSynodError(cause, 'SHAPE_OUTDATED')) throw error;
+    throw unreadableError(
+      `Loading ${shown(reference)} starts a stored machine. Move the machine into a module that does not start your app, and does not import one that does.`,
+    );
+  } finally {
+    shapeCommand().isLoading = false;
+  }
+}
+
+const orphanError = (path: string): SynodError =>
+  damagedError(
+    shown(path),
+    'the file in its line "// Machine:" has gone; keep this module beside its machine and correct that line, or delete the module if the machine is no longer stored',
+  );
+
 function machineReferenceIn(path: string): string {
   const [, specifier, name] = MACHINE_LINE.exec(readText(path)) ?? [];
   if (!specifier) throw damagedError(shown(path), 'it lacks a line such as "// Machine: ./order.ts#machine"');
-  return `${join(dirname(path), specifier)}#${name}`;
+  const file = join(dirname(path), specifier);
+  if (!existsSync(file) || dirname(file) !== dirname(path)) throw orphanError(path);
+  return `${file}#${name}`;
 }
 
 /** The first machine of `order.ts` gets `order.versions.ts`, and a further one `order.NAME.versions.ts`. */

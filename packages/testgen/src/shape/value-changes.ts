@@ -85,6 +85,14 @@ function variableFor(wanted: string, taken: readonly string[]): string {
   return name;
 }
 
+/** What the recorded versions show about the top-level fields of a context. */
+interface FieldHistory {
+  /** The new fields that an earlier version had too, so that a stored value may still have them. */
+  readonly returning: readonly string[];
+  /** The fields that the old version has gained without a question. One that goes now may be their former name. */
+  readonly recent: readonly string[];
+}
+
 /** Compares the two types of one value. */
 export class ValueChanges {
   readonly questions: Question[] = [];
@@ -94,26 +102,25 @@ export class ValueChanges {
   readonly added: string[] = [];
   /** Whether the function does nothing else. */
   onlyAdds = true;
+  /** The new top-level fields that are optional or have a constant. */
+  readonly unasked: string[] = [];
   /** The parameter and the result of the function, if the value needs one. */
   readonly draft: { readonly parameter: string; readonly result: string } | undefined;
   readonly #subject: string;
-  readonly #returning: readonly string[];
+  readonly #history: FieldHistory;
   /** The fields that have gone anywhere in the value. A new one may be one of them in another place. */
   readonly #gone: readonly GoneField[];
 
-  /**
-   * `subject` names the value, such as `the context`. `returning` has the new top-level fields that an earlier version
-   * had too, so that a stored value may still have them.
-   */
+  /** `subject` names the value, such as `the context`. */
   constructor(
     old: StoredType,
     next: StoredType,
     subject: string,
     initial?: InitialValue,
-    returning: readonly string[] = [],
+    history: FieldHistory = { returning: [], recent: [] },
   ) {
     this.#subject = subject;
-    this.#returning = returning;
+    this.#history = history;
     this.#gone = goneWithin(old, next, '', 'old', []);
     // An optional field fits, but may have a constant.
     if (fits(old, next) && !(old.kind === 'fields' && next.kind === 'fields')) return;
@@ -204,7 +211,9 @@ export class ValueChanges {
       // A record may have had the field among its other keys.
       const former = own ?? (old.others && optionalOf(old.others));
       const converted = former
-        ? !fits(former, type) && this.#convert(former, type, inner)
+        ? fits(former, type)
+          ? this.#renamedInSteps(type, inner)
+          : this.#convert(former, type, inner)
         : gone.size > 0
           ? this.#renamed(type, inner, replaced)
           : this.#added(type, inner, place.path === '' || next.isDeclared === true);
@@ -219,10 +228,11 @@ export class ValueChanges {
   #added(type: StoredType, place: Place, takesConstant: boolean): Converted | undefined {
     const { path, initial } = place;
     const { constant, fallback } = initial ?? {};
-    const isReturning = this.#returning.includes(path);
+    const isReturning = this.#history.returning.includes(path);
     const moved = this.#gone.filter((each) => (constant || isOptional(type)) && fits(presentOf(each.type), type));
     if (moved.length > 0) return this.#renamed(type, place, moved);
     const isFilled = constant && takesConstant && !isReturning;
+    if (place.outer.length === 1 && (isFilled || (isOptional(type) && !isReturning))) this.unasked.push(path);
     if (isOptional(type) && !isFilled && !isReturning) return undefined;
     this.added.push(path);
     this.onlyAdds &&= !isReturning;
@@ -240,16 +250,32 @@ export class ValueChanges {
     };
   }
 
+  /** An app may rename a field in two steps: it adds the new one, and later removes the old one. */
+  #renamedInSteps(type: StoredType, { path, code }: Place): Converted | undefined {
+    const { recent } = this.#history;
+    const isFormer = (each: GoneField) => !recent.includes(each.path) && fits(presentOf(each.type), type);
+    const gone = recent.includes(path) ? this.#gone.filter(isFormer) : [];
+    return gone.length > 0 ? this.#askRenaming(path, 'was added recently', gone, gone, code) : undefined;
+  }
+
   #renamed(type: StoredType, { path, initial }: Place, gone: readonly GoneField[]): Converted {
-    this.onlyAdds = false;
-    const names = gone.map((each) => each.path);
     const alike = gone.filter((each) => fits(each.type, type));
     const value = initial?.constant ?? initial?.fallback ?? (isOptional(type) ? [undefined] : undefined);
-    const choices = [
-      ...alike.map(({ code }) => `${code} if it is the new name for that`),
-      ...(value ? [`${sourceOf(value[0])} if it is unrelated`] : []),
-    ];
-    const text = `${this.#describe(path)} is new, and ${names.map(stringLiteral).join(', ')} ${names.length > 1 ? 'have' : 'has'} gone. Which value does it get in stored data?`;
+    return this.#askRenaming(path, 'is new', gone, alike, value && sourceOf(value[0]));
+  }
+
+  /** `alike` are the `gone` fields whose type fits. `own` is the code of its value if it is none of them. */
+  #askRenaming(
+    path: string,
+    what: string,
+    gone: readonly GoneField[],
+    alike: readonly GoneField[],
+    own: string | undefined,
+  ): Converted {
+    this.onlyAdds = false;
+    const names = gone.map((each) => stringLiteral(each.path)).join(', ');
+    const choices = [...alike.map(({ code }) => `${code} (if renamed)`), ...(own ? [`${own} (if unrelated)`] : [])];
+    const text = `${this.#describe(path)} ${what}, and ${names} ${gone.length > 1 ? 'have' : 'has'} gone. Which value does it get in stored data?`;
     return { code: TODO, question: this.#ask('renamed field', text, choices.join(', or ') || undefined) };
   }
 

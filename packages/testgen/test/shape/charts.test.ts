@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import type { Versions } from '@synod/statechart/internal/host';
 import { expect, it } from 'vitest';
 import { checkUpgrade } from '../../src/index.ts';
 import { Project } from './project.ts';
@@ -27,7 +28,7 @@ async function change(before: Source, after: Source) {
 /** Restores each snapshot of the old machine in the new one. */
 async function restoreAll(project: Project) {
   const [old, next, { versions }] = await Promise.all(['old.ts', 'm.ts', MODULE].map((file) => project.load(file)));
-  expect(checkUpgrade(old.machine, next.machine, versions).snapshots).toBeGreaterThan(0);
+  expect(checkUpgrade(old.machine, next.machine, versions as Versions).snapshots).toBeGreaterThan(0);
 }
 
 const GO = "a: { on: { GO: 'b' } }";
@@ -125,7 +126,7 @@ const withEvent = (type: string, fields: string, value: string): Source => [
 ];
 
 /** An answer is the proposal, unless the row has another. */
-it.each<[string, Source, Source, [kind: string, proposal?: string, answer?: string][]]>([
+it.each<[string, Source, Source, [kind: string, proposal?: string | undefined, answer?: string][]]>([
   [
     'a renamed state',
     [`${GO}, b: { after: { 5: 'a' }, invoke: { src: work } }`],
@@ -163,6 +164,7 @@ it.each<[string, Source, Source, [kind: string, proposal?: string, answer?: stri
     ],
   ],
   ['a state that has become final', [`${GO}, b: {}`], [`${GO}, b: { type: 'final' }`], [['state', undefined, "'a'"]]],
+  ['a state that is now left at once', [`${GO}, b: {}`], [`${GO}, b: { always: 'a' }`], [['state', "'b'"]]],
   ['a changed delay', ['a: { after: { 5: {} } }'], ['a: { after: { 9: {} } }'], [['timer', '9']]],
   [
     'a delay that has got a name',

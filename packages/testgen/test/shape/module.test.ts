@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Project } from './project.ts';
 
@@ -100,6 +101,25 @@ it('gives each machine of a file its own module, and follows a renamed export', 
     version: 1,
   });
   expect(project.typeErrorsOf(MODULE)).toEqual([]);
+});
+
+it("does not begin again after the machine's file is renamed", async () => {
+  const project = await recorded();
+  await project.shape('m.ts', true);
+  rmSync(project.edit({ 'order.ts': machineWith() }).pathOf('m.ts'));
+  for (const reference of [MODULE, 'order.ts'])
+    await expect(project.shape(reference)).rejects.toMatchObject(refusal('SHAPE_MODULE_INVALID', 'correct that line'));
+  project.edit({ [MODULE]: project.read(MODULE).replace('Machine: ./m.ts', 'Machine: ./order.ts') });
+  expect(await project.shape('order.ts')).toMatchObject({ outcome: 'updated', version: 2 });
+  expect(project.typeErrorsOf(MODULE)).toEqual([]);
+});
+
+it("says that it has made up a factory's arguments", async () => {
+  const source = `import { createMachine } from 'xstate';
+    export const create = (ms: number) => createMachine({ after: { [ms]: {} } });`;
+  const project = new Project({ 'm.ts': source, 'given.ts': source });
+  expect((await project.shape('m.ts')).notes).toEqual([expect.stringContaining('made-up arguments')]);
+  expect((await project.shape('given.ts#create(5)')).notes).toEqual([]);
 });
 
 it('keeps the names of an app as text', async () => {

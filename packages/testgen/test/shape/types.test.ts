@@ -433,3 +433,35 @@ describe('the source of the types', () => {
     });
   });
 });
+
+it('keeps a migration valid when its version gains a constant', async () => {
+  const { project } = await change(['total: number; a: { n: 1 }'], ['cents: number; a: { n: 1 }']);
+  project.answer(MODULE, '100 * total');
+  const later: Source[] = [
+    ['cents: number; a: { n: 1 }; tip: number', 'tip: 0'],
+    ['cents: number; a: { n: 1; m: 2 }; tip: number', 'tip: 0, a: { n: 1, m: 2 }'],
+  ];
+  for (const source of later) {
+    expect(await project.edit({ 'm.ts': machineWith(...source) }).shape('m.ts')).toMatchObject({ outcome: 'updated' });
+    expect(project.typeErrorsOf(MODULE)).toEqual([]);
+  }
+  project.edit({ [MODULE]: project.read(MODULE).replace('100 * total', 'String(total)') });
+  expect(project.typeErrorsOf(MODULE)).toEqual([expect.stringContaining("'string' is not assignable")]);
+});
+
+it.each<[string, Source, string[]]>([
+  [
+    'asks if a field of the same type goes',
+    ['name: string; cents: number', 'cents: 0'],
+    ['old.total (if renamed), or old.cents (if unrelated)'],
+  ],
+  ['asks nothing if a field of another type goes', ['total: number; cents: number', 'cents: 0'], []],
+])('after a new constant, %s', async (_, last, proposals) => {
+  const { project } = await change(
+    ['name: string; total: number'],
+    ['name: string; total: number; cents: number', 'cents: 0'],
+  );
+  const { questions } = await project.edit({ 'm.ts': machineWith(...last) }).shape('m.ts');
+  expect(questions.map(({ proposal }) => proposal)).toEqual(proposals);
+  expect(project.answer(MODULE, 'old.total').typeErrorsOf(MODULE)).toEqual([]);
+});

@@ -28,6 +28,7 @@ const shapeV1 = {
 };
 
 // The current version
+// This line differs for each change (4ecd88be), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 
@@ -36,5 +37,4 @@ export const versions = { version: 1, shapes: { 1: shapeV1 }, migrate };
 export type States = 'closed' | 'paying' | 'shipping' | 'waiting';
 
 // The type check fails here if the machine has changed.
-export const isCurrent: import('synod').MatchesShape<typeof import('./order.ts')['orderMachine'], TypesV1, States> =
-  true;
+export const isCurrent: import('synod').MatchesShape<(typeof import('./order.ts'))['orderMachine'], TypesV1, States> = true;

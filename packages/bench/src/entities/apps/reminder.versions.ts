@@ -27,6 +27,7 @@ const shapeV1 = {
 };
 
 // The current version
+// This line differs for each change (0ffe6e53), so that the changes of two branches conflict.
 
 const migrate: Record<number, Migration> = {};
 
@@ -35,8 +36,4 @@ export const versions = { version: 1, shapes: { 1: shapeV1 }, migrate };
 export type States = 'calling' | 'sent' | 'waiting';
 
 // The type check fails here if the machine has changed.
-export const isCurrent: import('synod').MatchesShape<
-  typeof import('./reminder.ts')['reminderMachine'],
-  TypesV1,
-  States
-> = true;
+export const isCurrent: import('synod').MatchesShape<(typeof import('./reminder.ts'))['reminderMachine'], TypesV1, States> = true;
