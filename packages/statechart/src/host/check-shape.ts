@@ -103,7 +103,7 @@ function checkTargets({ shapes = {}, migrate = {} }: Versions): void {
   }
 }
 
-/** `synod shape` sets `isLoading` while it loads a machine's module, whose recorded shape is then outdated or missing. */
+/** `synod shape` sets `isLoading` while it loads a machine's module, whose shape may be outdated or missing. */
 export const shapeCommand = (): { isLoading: boolean } => processWide('shape-command', () => ({ isLoading: false }));
 
 /** The first machine of a tree whose `context` is a function. */

@@ -55,7 +55,7 @@ interface GoneField {
   readonly type: StoredType;
 }
 
-/** The fields that have gone from an object or from the objects in it, except where another has appeared in their place. */
+/** The fields that have gone from an object at any depth, except where another has appeared in their place. */
 function goneWithin(
   old: StoredType,
   next: StoredType,
