@@ -220,7 +220,9 @@ describe('with shapes', () => {
     const migrate = { 1: { context: ({ total }: { total: number }) => ({ cents: 100 * total }) } };
     for (const options of [{ shapes: { 1: recorded } }, { version: 2, shapes, migrate }])
       await expect(table.open(renamed, options).wake('1')).rejects.toThrow('had changed without "npx synod shape"');
-    const both = { context: ({ total = 0, cents = 100 * total }) => ({ cents }) };
+    const both = {
+      context: ({ total = 0, cents }: { total?: number; cents?: number }) => ({ cents: cents ?? 100 * total }),
+    };
     const repaired = { ...shapes, 1: shapeOf(machine, { total: 'optional' }) };
     expect(await contextOf(table.open(renamed, { version: 2, shapes: repaired, migrate: { 1: both } }))).toEqual({
       cents: 500,
