@@ -25,13 +25,13 @@ type SameMachine<M, Recorded> =
     ?
         | Same<Context, Part<Recorded, 'context'>>
         | Same<InputFrom<M>, Part<Recorded, 'input'>>
-        | (string extends Event['type'] ? true : Same<Payloads<Event>, Part<Recorded, 'events'>>)
+        | (string extends Event['type'] ? true : Same<EventPayloads<Event>, Part<Recorded, 'events'>>)
         | SameActor<Actor, Part<Recorded, 'actors'>>
     : true;
 
 type Part<Recorded, Name> = Name extends keyof Recorded ? Recorded[Name] : any;
 
-type Payloads<Event extends { type: string }> = { [Each in Event as Literal<Each['type']>]: Omit<Each, 'type'> };
+type EventPayloads<Event extends { type: string }> = { [Each in Event as Literal<Each['type']>]: Omit<Each, 'type'> };
 
 type SameActor<Actor, Recorded> = Actor extends { src: infer Name extends keyof Recorded; logic: infer Logic }
   ? unknown extends Recorded | Logic
@@ -105,10 +105,10 @@ type SameObject<Actual, Recorded, Depth extends readonly 1[]> = Recorded extends
       : Recorded extends Date
         ? Some<Actual extends Date ? true : false>
         : [keyof Recorded] extends [never]
-          ? Some<string extends Recorded ? ([keyof Fields<Actual>] extends [never] ? true : false) : true>
-          : SameFields<Fields<Actual>, Fields<Recorded>, Depth>;
+          ? Some<string extends Recorded ? ([keyof BoxedFields<Actual>] extends [never] ? true : false) : true>
+          : SameFields<BoxedFields<Actual>, BoxedFields<Recorded>, Depth>;
 
-type Fields<T> = { [Key in keyof T as Key extends string | number ? `${Key}` : never]-?: [T[Key]] };
+type BoxedFields<T> = { [Key in keyof T as Key extends string | number ? `${Key}` : never]-?: [T[Key]] };
 
 type SameFields<Actual, Recorded, Depth extends readonly 1[]> = string extends keyof Recorded
   ? Same<Boxed<Actual[keyof Actual]>, Boxed<Recorded[keyof Recorded]>, Depth>

@@ -19,7 +19,7 @@ export async function filesOfBook() {
   expect(await synod('shape', join(folder, 'order.ts'))).toMatchObject({ code: 0 });
   files.set('order.versions', await readFile(join(folder, 'order.versions.ts'), 'utf8'));
   for (const [name, text] of files) {
-    const code = text.replace(/(?<= from ')[^']+(?=';$)/gm, located);
+    const code = text.replace(/^import type .*$/gm, '').replace(/(?<= from ')[^']+(?=';$)/gm, located);
     await writeFile(join(folder, `${name}.mjs`), transformSync(`${name}.ts`, code, { tsconfig: false }).code);
   }
   return (name: string) => import(/* @vite-ignore */ pathToFileURL(join(folder, `${name}.mjs`)).href);
