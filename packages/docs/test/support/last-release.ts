@@ -19,7 +19,9 @@ const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: st
   {
     // These store a machine whose `context` is a function.
     files: [
-      ...['first-entity', 'lists', 'stored', 'timers'].map((page) => `${DOCS}/book/${page}.md`),
+      ...['first-entity', 'lists', 'operate-entities', 'repair-entities', 'sql', 'stored', 'timers'].map(
+        (page) => `${DOCS}/book/${page}.md`,
+      ),
       ...['agent/instance', 'nest/src/orders.service', 'shop/api'].map((file) => `${EXAMPLES}/apps/${file}.ts`),
     ],
     edit: (text) => text.replaceAll(/\b(entities|storedMachine)\(\{/g, '$& uncheckedShape: true,'),
