@@ -1,8 +1,11 @@
+import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { applyDiff, type FencedBlock } from '@synod/test-support/command/walkthrough';
 import { startPostgres } from '@synod/test-support/postgres';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { ROOT } from '../../src/paths.ts';
 import { installedApp } from './project.ts';
 import { shell } from './shell.ts';
@@ -47,10 +50,28 @@ function missingOutput(output: string, expected: string): string | undefined {
   });
 }
 
+/** The test that listens on this port may start the servers of a page. */
+const LOCK_PORT = 7409;
+
+/** A page's servers have fixed ports, and another test file may follow the same page of the last release. */
+async function lockPorts(): Promise<void> {
+  for (;;) {
+    const lock = createServer().listen(LOCK_PORT, '127.0.0.1');
+    try {
+      await once(lock, 'listening');
+      return onTestFinished(() => void lock.close());
+    } catch (error) {
+      if (Object(error).code !== 'EADDRINUSE') throw error;
+      await sleep(100);
+    }
+  }
+}
+
 /**
  * Does what a reader of a page does, from top to bottom, in a new project. `README.md` of this package has the rules.
  */
 export async function followPage(file: string, blocks: readonly FencedBlock[], checkout = ROOT): Promise<void> {
+  if (blocks.some(({ info }) => info === 'background')) await lockPorts();
   const folder = await installedApp();
   const databaseUrl = needsDatabase(blocks) ? (await startPostgres()).url : '';
   const written = new Set<string>();
@@ -69,8 +90,7 @@ export async function followPage(file: string, blocks: readonly FencedBlock[], c
     } else if (language === 'diff') await writeFile(path, applyDiff(await readFile(path, 'utf8'), text));
     else if (info === '') {
       const missing = () => missingOutput(last.output, text);
-      for (const end = Date.now() + 120_000; isRunning && missing() && Date.now() < end;)
-        await new Promise((resolve) => setTimeout(resolve, 50));
+      for (const end = Date.now() + 120_000; isRunning && missing() && Date.now() < end;) await sleep(50);
       expect(missing(), `${at}\n${last.output}`).toBeUndefined();
     } else if (language === 'text') expect(missingOutput(await readFile(path, 'utf8'), text), at).toBeUndefined();
     else {
