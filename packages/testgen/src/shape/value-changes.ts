@@ -85,7 +85,7 @@ function variableFor(wanted: string, taken: readonly string[]): string {
   return name;
 }
 
-/** What the recorded versions show about the top-level fields of a context. */
+/** The history of the top-level fields of a context, from the recorded versions. */
 interface FieldHistory {
   /** The new fields that an earlier version had too, so that a stored value may still have them. */
   readonly returning: readonly string[];
