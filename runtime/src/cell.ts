@@ -268,9 +268,9 @@ export abstract class Cell {
 
   /**
    * Handles a failure of the machine or its storage. The actor restarts, parks or stops; a restart or stop waits for
-   * pending outputs.
+   * pending outputs. If a restart `wouldRepeat` an effect, the actor is parked, unless the app has asked for restarts.
    */
-  protected fail(cause: unknown, entry?: ArrivedMessage): void {
+  protected fail(cause: unknown, entry?: ArrivedMessage, wouldRepeat = false): void {
     assert(!this.hasEnded, 'an ended actor cannot fail');
     const { host, writer, address } = this;
     const halts = this.isProtocol && this.isDurable && isAssertionError(cause);
@@ -283,7 +283,8 @@ export abstract class Cell {
     // An actor with a lease can move to another node, so its failures end this one only if the app has set a limit.
     const parks = this.containsFailures || (!!this.hasExpired && this.#supervision?.maxRestarts === undefined);
     this.supervisor ??= new Supervisor(this.#supervision ?? {}, host.random, parks);
-    const verdict = this.supervisor.decide(cause, host.clock.now(), halts);
+    const asksForRestarts = (this.#supervision?.onFailure ?? this.#supervision?.maxRestarts) !== undefined;
+    const verdict = this.supervisor.decide(cause, host.clock.now(), halts || (wouldRepeat && !asksForRestarts));
     if (verdict.directive === 'restart') {
       this.phase = 'backingOff';
       this.release();

@@ -2,8 +2,10 @@ export {
   type Address,
   AssertionError,
   addressOf,
+  asAssign,
   assert,
   type Chart,
+  callerOf,
   chartOf,
   deadline,
   dueAt,
@@ -20,6 +22,7 @@ export {
   SynodError,
   seedOf,
   senderOf,
+  withCaller,
   withSender,
 } from '@synod/statechart/internal';
 export type { MatchesShape, Migration } from '@synod/statechart/internal/host';

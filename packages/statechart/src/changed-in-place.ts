@@ -4,17 +4,27 @@ import type { AnyStateMachine } from 'xstate';
 export const nameOfAction = ({ implementations: { actions } }: AnyStateMachine, action: unknown, fallback: string) =>
   Object.keys(actions).find((name) => actions[name] === action) ?? fallback;
 
-const ADVICE = 'return a new value from assign() instead.';
+const ADVICE = `Use assign(). If the action has no other effect, you can wrap it in asAssign() from "synod".`;
 
-const subjectOf = (action: string, machine: string, field: string): string =>
-  `The action "${action}" of the machine "${machine}" changes the context field "${field}" in place`;
+const MAX_NAMES = 10;
+
+function subjectOf(kind: string, actions: readonly string[], machine: string): string {
+  const names = actions.slice(0, MAX_NAMES).map((name) => `"${name}"`);
+  const subject = actions.length > 1 ? `One of the ${kind}s` : `The ${kind}`;
+  return `${subject} ${names.join(', ')}${actions.length > MAX_NAMES ? ', …' : ''} of the machine "${machine}"`;
+}
+
+const objectOf = (field: string | undefined): string =>
+  field === undefined ? 'an object of the context' : `the context field "${field}"`;
 
 export const describeChangeInPlace = (action: string, machine: string, field: string): string =>
-  `${subjectOf(action, machine, field)}. A stored machine can refuse such a change; ${ADVICE}`;
+  `${subjectOf('action', [action], machine)} changes ${objectOf(field)} in place. That fails the step in a stored machine, an entity and a persisted actor. ${ADVICE}`;
 
-export const describeRefusedChange = (action: string, machine: string, field: string): string =>
-  `${subjectOf(action, machine, field)}, but it runs after the rest of its step, which has used the old value; ${ADVICE}`;
+export const describeRefusedChange = (actions: readonly string[], machine: string, field?: string): string =>
+  `${subjectOf('action', actions, machine)} changes ${objectOf(field)} in place, but only an assignment can change a stored context. ${ADVICE}`;
 
-/** Other code runs while an async action waits, so this text does not say which code has made the change. */
-export const describeLateChange = (action: string, machine: string, field: string): string =>
-  `The context field "${field}" was changed in place while the async action "${action}" of the machine "${machine}" ran. No step has stored that change, so it can be lost; ${ADVICE}`;
+export const describeLateChange = (actions: readonly string[], machine: string, field?: string): string =>
+  `${subjectOf('async action', actions, machine)} has changed ${objectOf(field)} in place. It works on a copy, so that change is not stored. Invoke a promise, and assign() its output.`;
+
+export const describeChangedInput = (promise: string, machine: string): string =>
+  `The promise "${promise}" of the machine "${machine}" has changed its input in place. It works on a copy, so that change does not reach the context. Return the new value, and assign() it.`;

@@ -32,6 +32,7 @@ export {
   withRealEnvironment,
   withVirtualEnvironment,
 } from './ambient/within.ts';
+export { asAssign } from './as-assign.ts';
 export { AssertionError, assert } from './assert.ts';
 export { describeChangeInPlace, nameOfAction } from './changed-in-place.ts';
 export {
@@ -162,7 +163,13 @@ export {
   localPrototypeOf,
 } from './realms.ts';
 export { replaceProperty } from './replace-property.ts';
-export { describeReturnedAction, isReturnedAction, noteMadeAction } from './returned-action.ts';
+export {
+  describeReturnedAction,
+  isReturnedAction,
+  noteMadeMessage,
+  noteUsedMessage,
+  unusedMessageError,
+} from './returned-action.ts';
 export { type Effects, type RuleSet, rulesFor } from './rules.ts';
 export { describeIssues, fieldOfIssue } from './schema-issues.ts';
 export { callerOf, receivedAt, senderOf, withCaller, withReceipt, withSender } from './sender.ts';

@@ -6,6 +6,11 @@ import { isPromise } from './realms.ts';
 /** Holds the keeper in the system of a stored machine. */
 export const KEEPER = Symbol('keeper');
 
+/** Calls `report` if `result` is a promise that rejects. */
+export function catchRejection(result: unknown, report: (error: unknown) => void): void {
+  if (isPromise(result)) result.catch(report);
+}
+
 /** The query of a database library is often no promise, but is awaited like one. */
 const isThenable = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
@@ -14,7 +19,7 @@ const isThenable = (value: unknown): boolean =>
 export function synchronous<T>(result: T, subject: string): T {
   if (!isThenable(result)) return result;
   // Its rejection would end the process.
-  if (isPromise(result)) result.catch(() => {});
+  catchRejection(result, () => {});
   throw new SynodError(
     'MACHINE_ASYNC',
     `${subject} returns a promise, which XState does not await; make it synchronous, or invoke a promise and use its output.`,

@@ -2,17 +2,16 @@ import type { SynodError } from '@synod/statechart/internal';
 import { fromPersistedSnapshot, type PromiseStart } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { Conflicts } from './conflicts.ts';
-import type { Draft, EffectListener } from './draft.ts';
-import { busyError, falseAfterWriteError, isLasting, lostChangeError, notCommittedError } from './errors.ts';
+import type { ActionFailure, Draft, EffectListener } from './draft.ts';
+import { actionFailedError, busyError, falseAfterWriteError, isLasting, notCommittedError } from './errors.ts';
 import { keyOf, nameOf, randomId } from './ids.ts';
-import type { InPlaceChange } from './in-place.ts';
 import { Pauses } from './pauses.ts';
 import type { Process } from './process.ts';
 import { callPromise, callWithoutResult } from './promise-call.ts';
 import { storeResult } from './result-saves.ts';
 import { type AnyRows, checkLoaded, checkSaved, withSnapshot } from './rows.ts';
 import type { Settings } from './settings.ts';
-import { type Amendment, isInPlaceChange, nextStep, type Step, type Task } from './step.ts';
+import { type Amendment, nextStep, type Step, type Task } from './step.ts';
 import type { StoredCallOptions, StoredResult, StoredRow } from './types.ts';
 import type { Run, WorkRecord } from './work.ts';
 
@@ -44,9 +43,11 @@ export class Call implements EffectListener {
   readonly #name: string;
   /** The draft of the call's latest step. */
   #latest: Draft | undefined;
-  /** Whether the caller waits for the effects, and so can learn of a `#failure`. */
-  #isAwaited = false;
-  #failure: unknown;
+  /** The caller's task, and its step once that is stored. */
+  #task: Task | undefined;
+  #ownStep: Step | undefined;
+  /** The error of an action of that step, until the caller has got it. */
+  #failure: SynodError | undefined;
   #steps = 0;
   #dueSteps = 0;
   #sentEvents = 0;
@@ -61,14 +62,8 @@ export class Call implements EffectListener {
   /** The amendments that are not stored yet, and the pauses after their failed saves. */
   #amendments: Amendment[] = [];
   #pauses: Pauses | undefined;
-  /** The caller's key, once its step is stored. */
-  #key: string | undefined;
-  /** The call's latest write. */
-  #write: string | undefined;
   /** The async actions, promises and further steps that have not ended. None of them rejects. */
   readonly #pending = new Set<Promise<unknown>>();
-  /** The draft of each async action and promise that has not ended. */
-  readonly #running = new Map<Promise<unknown>, Draft>();
   /** While the call has tasks: its turn at the row, and the end of its last task. */
   #queue: { readonly turn: Promise<() => void>; last: Promise<unknown> } | undefined;
 
@@ -82,24 +77,20 @@ export class Call implements EffectListener {
 
   /** Takes the caller's step, and runs or defers its effects. */
   async perform(task: Task, { rows, defer }: CallOptions): Promise<StoredResult> {
-    this.#isAwaited = !defer;
+    this.#task = task;
     let step: Step;
     try {
       step = await (defer ? this.#commitAndDefer(task, rows, defer) : this.#enqueue(() => this.#take(task)));
     } catch (error) {
-      if (this.#failure) this.report(this.#failure);
-      this.#isAwaited = false;
       // The steps of overdue timers stay stored if the task fails, so their effects must end in either case.
       if (!defer) await this.#runEffects();
       throw error;
     }
     if (!defer && this.#pending.size > 0) await this.#runEffects();
-    this.#isAwaited = false;
-    if (this.#failure) throw this.#failure;
+    if (!defer && this.#failure) throw this.#failure;
     const { isRepeat = false, outcome } = step;
     const { live, work } = this.#latest as Draft;
-    // Actions that have not run yet must still see the values as XState would show them.
-    if (!defer) live.keeper?.release();
+    live.keeper?.release();
     return { snapshot: live.snapshot, error: work.error, isRepeat, ...(outcome && { outcome }) };
   }
 
@@ -110,35 +101,19 @@ export class Call implements EffectListener {
     else this.report(busyError(this.#name, `its actions have sent over ${MAX_SENT_EVENTS} events; look for a loop`));
   }
 
-  call(draft: Draft, start: PromiseStart, run: Run | undefined): void {
+  call(start: PromiseStart, run: Run | undefined): void {
     const settings = this.#settings;
     const report = (error: unknown) => this.report(error);
-    if (!run) return this.waitFor(draft, callWithoutResult(settings, start));
+    if (!run) return this.#track(callWithoutResult(settings, start));
     // After a slow save or a late `defer`, the claim may have ended, and another process may be making the call.
     if (run.dueAt <= settings.now()) return;
     const called = callPromise(settings, start, run, report);
     const store = (task: Task) => this.#enqueue(() => this.#take(task));
-    this.waitFor(draft, called);
     this.#track(called.then((result) => storeResult(settings, { kind: 'result', run, result }, store, report)));
   }
 
-  waitFor(draft: Draft, work: Promise<unknown>): void {
-    this.#running.set(work, draft);
-    const end = () => {
-      this.#running.delete(work);
-      draft.findChanges();
-    };
-    this.#track(work.then(end, end));
-  }
-
-  store(changes: readonly InPlaceChange[]): void {
-    this.#amend(changes);
-  }
-
-  fail(error: SynodError): void {
-    if (this.#key !== undefined) this.#amend([{ key: this.#key, code: error.code }]);
-    if (this.#isAwaited && !this.#failure) this.#failure = error;
-    else this.report(error);
+  waitFor(action: Promise<unknown>): void {
+    this.#track(action);
   }
 
   report(error: unknown): void {
@@ -167,9 +142,15 @@ export class Call implements EffectListener {
     this.#track(this.#enqueue(() => this.#take(task)).catch((error: unknown) => this.report(error)));
   }
 
-  #amend(amendments: readonly Amendment[]): void {
-    if (this.#amendments.length === 0) this.#follow({ kind: 'wake' });
-    this.#amendments.push(...amendments);
+  /** Tells the caller or `onError`, and has the failure stored if it concerns a key or a promise. */
+  #fail(step: Step, failure: ActionFailure): void {
+    const error = actionFailedError(this.#name, failure.error);
+    const isOwn = step === this.#ownStep;
+    const key = isOwn && !step.isRepeat && this.#task?.kind === 'event' ? this.#task.key : undefined;
+    if (isOwn) this.#failure = error;
+    else this.report(error);
+    if (key === undefined && failure.skipped.length === 0) return;
+    if (this.#amendments.push({ ...failure, key, code: error.code }) === 1) this.#follow({ kind: 'wake' });
   }
 
   #track(work: Promise<unknown>): void {
@@ -179,7 +160,16 @@ export class Call implements EffectListener {
   }
 
   #commitAndDefer(task: Task, rows: AnyRows | undefined, defer: NonNullable<CallOptions['defer']>): Promise<Step> {
-    const effects = () => (rows ? this.#runCommittedEffects() : this.#runEffects());
+    const effects = () => {
+      const ended = (rows ? this.#runCommittedEffects() : this.#runEffects()).then(() => {
+        const failure = this.#failure;
+        this.#failure = undefined;
+        if (failure) throw failure;
+      });
+      // The app need not wait for its effects, so `onError` gets the failure too, and the rejection counts as handled.
+      ended.catch((error: unknown) => this.report(error));
+      return ended;
+    };
     const commit = () => this.#commit(task, rows ?? undefined).finally(() => void defer(effects));
     // A transaction may hold the row's lock, for which the call that has the turn waits.
     return rows ? commit() : this.#enqueue(commit);
@@ -199,16 +189,12 @@ export class Call implements EffectListener {
     const rows = transaction ?? this.#settings.rows;
     let conflicts: Conflicts | undefined;
     for (;;) {
-      let isAmending = this.#amendments.length > 0;
+      const isAmending = this.#amendments.length > 0;
       try {
         const loaded = checkLoaded(this.#name, await rows.load(this.#id));
         const written = this.#writtenIn(loaded, task);
-        const step = written ?? this.#nextStep(task, withSnapshot(loaded), !!transaction, conflicts?.expiredHold);
-        isAmending = this.#amendments.length > 0;
-        if ('heldBy' in step) {
-          conflicts ??= new Conflicts(this.#name);
-          await conflicts.waitFor(step.heldBy);
-        } else if (!written && step.change && !(await this.#save(rows, step, task, loaded?.revision))) {
+        const step = written ?? this.#nextStep(task, withSnapshot(loaded), !!transaction);
+        if (!written && step.change && !(await this.#save(rows, step, task, loaded?.revision))) {
           conflicts ??= new Conflicts(this.#name);
           await conflicts.pause(loaded?.revision);
         } else {
@@ -226,19 +212,12 @@ export class Call implements EffectListener {
   async #amendsAgain(error: unknown): Promise<boolean> {
     this.#pauses ??= new Pauses(MAX_AMENDING_MS);
     if (!isLasting(error) && (await this.#pauses.next())) return true;
-    if (this.#amendments.splice(0).some(isInPlaceChange))
-      this.fail(lostChangeError(this.#name, 'each try to save that change has failed', error));
+    this.#amendments = [];
     return false;
   }
 
-  #nextStep(
-    task: Task,
-    row: StoredRow | undefined,
-    isInTransaction: boolean,
-    expiredHold: string | undefined,
-  ): ReturnType<typeof nextStep> {
+  #nextStep(task: Task, row: StoredRow | undefined, isInTransaction: boolean): Step {
     const settings = this.#settings;
-    for (const draft of this.#running.values()) draft.findChanges();
     this.#process.writer ??= randomId();
     const claimsCalls = this.#steps < MAX_STEPS;
     return nextStep({
@@ -247,8 +226,6 @@ export class Call implements EffectListener {
       row,
       task,
       amendments: [...this.#amendments],
-      changesInPlace: this.#process.changesInPlace(this.#chart),
-      passedHolds: [this.#write, expiredHold],
       now: settings.now(),
       claimsCalls,
       firesTimers: task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS,
@@ -289,14 +266,13 @@ export class Call implements EffectListener {
   }
 
   #accept(step: Step, task: Task): void {
-    const { change, draft, isOfTask, isRepeat, mark, write, amendments } = step;
+    const { change, draft, isOfTask, mark, amendments } = step;
     if (change) this.#steps++;
     if (amendments) {
       this.#amendments = this.#amendments.filter((each) => !amendments.includes(each));
       this.#pauses = undefined;
     } else if (!isOfTask) this.#dueSteps++;
-    if (isOfTask && !isRepeat && task.kind === 'event') this.#key ??= task.key;
-    this.#write = write ?? this.#write;
+    if (isOfTask && task === this.#task) this.#ownStep = step;
     this.#wakeAt = change?.wakeAt;
     this.#latest = draft;
     (mark ? this.#uncommitted : this.#stored).push(step);
@@ -331,14 +307,12 @@ export class Call implements EffectListener {
 
   #beginEffects(): void {
     const { onCommit } = this.#settings;
-    for (const { draft, change } of this.#stored.splice(0)) {
-      // The hook goes first, because an action may change the objects of `change` in place.
+    for (const step of this.#stored.splice(0)) {
+      const { draft, change } = step;
       if (change && onCommit)
         this.#track((async () => onCommit(this.#id, change))().catch((error) => this.report(error)));
-      draft.runEffects(this);
-      if (draft.hasActions && this.#amendments.some(isInPlaceChange)) this.#process.noteChangeInPlace(this.#chart);
-      // Without amendments, the hold needs a step of its own to end.
-      if (draft.work.holds && this.#amendments.length === 0) this.#follow({ kind: 'wake' });
+      const failure = draft.runEffects(this);
+      if (failure) this.#fail(step, failure);
     }
   }
 

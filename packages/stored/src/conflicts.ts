@@ -1,6 +1,5 @@
 import { unlessThrown } from '@synod/statechart/internal';
 import { busyError } from './errors.ts';
-import { Pauses } from './pauses.ts';
 
 /** The most conflicts of one step, and the most in a row after which `load` has returned the same revision. */
 const MAX_CONFLICTS = 1_000;
@@ -8,9 +7,6 @@ const MAX_STALE_LOADS = 8;
 
 /** The longest pause before the next try, in milliseconds. */
 const MAX_PAUSE_MS = 500;
-
-/** How long a step waits for a process that holds the row, in milliseconds. That process may have died. */
-const MAX_HOLD_MS = 1_000;
 
 /** A revision may be an object, such as a Date. */
 const textOf = (revision: unknown): string | undefined =>
@@ -22,9 +18,6 @@ export class Conflicts {
   #count = 0;
   #staleLoads = 0;
   #revision: string | undefined;
-  #hold: { readonly write: string; readonly pauses: Pauses } | undefined;
-  /** The write whose hold has lasted too long. */
-  expiredHold: string | undefined;
 
   constructor(name: string) {
     this.#name = name;
@@ -40,22 +33,9 @@ export class Conflicts {
         this.#name,
         'save keeps returning false for the revision that load returns; check the condition in save, and that load sees the latest row',
       );
-    this.#countOne();
+    if (++this.#count >= MAX_CONFLICTS) throw busyError(this.#name, `other writers came first ${MAX_CONFLICTS} times`);
     if (this.#count === 1) return;
     const ms = Math.random() * Math.min(2 ** this.#count, MAX_PAUSE_MS);
     await new Promise((resolve) => setTimeout(resolve, ms));
-  }
-
-  /** Pauses for a write that holds the row. @throws SynodError `STORED_BUSY`. */
-  async waitFor(write: string): Promise<void> {
-    if (this.#hold?.write !== write) {
-      this.#countOne();
-      this.#hold = { write, pauses: new Pauses(MAX_HOLD_MS) };
-    }
-    if (!(await this.#hold.pauses.next())) this.expiredHold = write;
-  }
-
-  #countOne(): void {
-    if (++this.#count >= MAX_CONFLICTS) throw busyError(this.#name, `other writers came first ${MAX_CONFLICTS} times`);
   }
 }

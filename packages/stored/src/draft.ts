@@ -1,11 +1,9 @@
-import { describeError, ENTITY_OUTBOX, fingerprintOf, isSynodError, SynodError } from '@synod/statechart/internal';
+import { ENTITY_OUTBOX, SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
   checkShape,
-  copyData,
   type DeferredEffect,
   type DroppedFields,
-  fromPersistedSnapshot,
   fromRow,
   HostedActor,
   type HostedTimer,
@@ -15,7 +13,6 @@ import {
   inRealTime,
   isInterceptedBy,
   isNewWarning,
-  type PersistedSnapshot,
   type PromiseStart,
   type RestoreResult,
   restoreActor,
@@ -27,8 +24,7 @@ import {
   warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject, InspectionEvent } from 'xstate';
-import { lostChangeError, needsEntitiesError, refusedActionError } from './errors.ts';
-import { changesBetween, type InPlaceChange, withChanges } from './in-place.ts';
+import { needsEntitiesError } from './errors.ts';
 import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
 import { type Run, Work, type WorkRecord } from './work.ts';
@@ -38,20 +34,18 @@ export interface EffectListener {
   /** An event for the actor that has these ids from the root. */
   send(path: readonly string[], event: EventObject): void;
   /** Without `run`, the state of the promise has been left. */
-  call(draft: Draft, start: PromiseStart, run: Run | undefined): void;
-  waitFor(draft: Draft, action: Promise<unknown>): void;
-  store(changes: readonly InPlaceChange[]): void;
-  /** Unlike `report`, it fails the call if that has not been answered. */
-  fail(error: SynodError): void;
+  call(start: PromiseStart, run: Run | undefined): void;
+  waitFor(action: Promise<unknown>): void;
   report(error: unknown): void;
 }
 
-/** A new machine, or a row with the changes in place that it lacks. */
-type Origin =
-  { readonly input: unknown } | { readonly row: StoredRow; readonly changes?: readonly InPlaceChange[] | undefined };
+/** An action has failed after the save. `skipped` has the runs of the promises that have therefore not been called. */
+export interface ActionFailure {
+  readonly error: unknown;
+  readonly skipped: readonly Run[];
+}
 
-/** The faults of an action for which its step has not done what it does under XState. */
-const REFUSED_ACTION = ['CONTEXT_MUTATED', 'ACTION_RETURNED'];
+type Origin = { readonly input: unknown } | { readonly row: StoredRow };
 
 const NO_TIMER = { cancel() {} };
 
@@ -73,15 +67,11 @@ export class Draft implements ActorHost {
   readonly isOutdated: boolean = false;
   /** Whether the row must be saved. */
   hasChanged = false;
-  /** Whether code of the app runs right after the save, and so may change a context in place. */
-  hasActions = false;
   /** The arguments of the promises that were called before this step. */
   readonly #restarts = new Map<InternalActor, PromiseStart>();
   readonly #claimed = new Set<InternalActor>();
   #isRestoring = false;
   #isClosed = false;
-  /** The latest snapshot that is stored, or on its way to the row. Only effects can change a context after that. */
-  #saved: PersistedSnapshot | undefined;
   readonly #settings: Settings;
   readonly #now: number;
   /** Dropped by `start`, because it holds the loaded row. */
@@ -90,10 +80,14 @@ export class Draft implements ActorHost {
   readonly #emitted: EventObject[] = [];
   #event: EventObject | undefined;
   /** The actions, warnings and sent events, in their order, until `runEffects` is called. */
-  readonly #effects: ((listener: EffectListener) => void)[] = [];
+  readonly #effects: (DeferredEffect | ((listener: EffectListener) => void))[] = [];
+  /** The promises whose first call has its place among the effects, and has not been reached. */
+  readonly #uncalled = new Set<InternalActor>();
+  /** Collects the events that the effects send while they run. */
+  #sent: (() => void)[] | undefined;
   #listener: EffectListener | undefined;
 
-  /** @throws SynodError `SNAPSHOT_MISMATCH`, `SNAPSHOT_INVALID`, `CONTEXT_MUTATED`. */
+  /** @throws SynodError `SNAPSHOT_MISMATCH`, `SNAPSHOT_INVALID`. */
   constructor(settings: Settings, name: string, now: number, origin: Origin) {
     this.#settings = settings;
     this.name = name;
@@ -105,10 +99,9 @@ export class Draft implements ActorHost {
       this.work = new Work(now);
       return;
     }
-    const { row, changes } = origin;
+    const { row } = origin;
     const options = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
-    const { record: loaded, dropped = [], work } = fromRow<WorkRecord>(name, row.snapshot, options);
-    const record = changes ? withChanges(name, loaded, changes) : loaded;
+    const { record, dropped = [], work } = fromRow<WorkRecord>(name, row.snapshot, options);
     const restored = restoreActor(name, machine, record, settings, this, dropped);
     this.#restored = restored;
     this.#dropped = restored.contexts?.kept ?? unexpired(dropped, now);
@@ -165,15 +158,14 @@ export class Draft implements ActorHost {
   claim(actor: InternalActor): void {
     this.#claimed.add(actor);
     const start = this.#restarts.get(actor);
-    if (start) this.afterSave((listener) => listener.call(this, this.#watchingInput(start), this.work.runs.get(actor)));
+    if (start) this.afterSave((listener) => inRealTime(() => listener.call(start, this.work.runs.get(actor))));
   }
 
   /** @throws SynodError `NOT_SERIALISABLE`. */
   toChange(): StoredChange {
-    const { live, work } = this;
-    const snapshot = this.#toSnapshot();
-    // V8 keeps XState's actors, and all that they reach, until a full collection. So a draft holds only what it needs.
-    if (this.hasEffects) this.#saved = snapshot;
+    const { name, live, work } = this;
+    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings);
+    const snapshot = toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
     const waiting = [...this.timers, ...[...work.runs.values()].filter(({ error }) => !error)];
     const dueAt = waiting.reduce((first, each) => Math.min(first, each.dueAt), Infinity);
     return {
@@ -191,22 +183,32 @@ export class Draft implements ActorHost {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.live.forwardTo((target, event) => this.afterSave((listener) => listener.send(idPathOf(target), event)));
+    this.live.forwardTo((target, event) => {
+      const send = () => this.afterSave((listener) => listener.send(idPathOf(target), event));
+      if (this.#sent) this.#sent.push(send);
+      else send();
+    });
     // An inspector would list the actors of each draft as running, and give the row a new name for each step.
     if (this.#settings.inspect) this.live.reportEnd();
   }
 
-  /** Call it once the step is stored. */
-  runEffects(listener: EffectListener): void {
+  /** Call it once the step is stored. After an action that fails, the app's other effects do not run. */
+  runEffects(listener: EffectListener): ActionFailure | undefined {
     this.#listener = listener;
-    for (const effect of this.#effects.splice(0)) effect(listener);
-  }
-
-  /** Passes on what an async action or a promise has changed in place since the last look. Returns whether it has. */
-  findChanges(): boolean {
-    const { hasChanged } = this.live.transact(() => {});
-    if (hasChanged) this.#storeChanges();
-    return hasChanged;
+    if (!this.hasEffects) return undefined;
+    const sent: (() => void)[] = [];
+    this.#sent = sent;
+    const { failure } = this.live.transact((step) => {
+      for (const effect of this.#effects.splice(0))
+        if (typeof effect === 'function') effect(listener);
+        else step.runEffect(effect, true);
+      step.checkActions();
+    });
+    this.#sent = undefined;
+    if (failure)
+      return { ...failure, skipped: [...this.#uncalled].flatMap((actor) => this.work.runs.get(actor) ?? []) };
+    for (const send of sent) send();
+    return undefined;
   }
 
   afterSave(effect: (listener: EffectListener) => void): void {
@@ -238,7 +240,7 @@ export class Draft implements ActorHost {
   }
 
   actionPending(action: Promise<unknown>): void {
-    this.#listener?.waitFor(this, action);
+    this.#listener?.waitFor(action);
   }
 
   effectFailed(error: unknown): void {
@@ -246,12 +248,6 @@ export class Draft implements ActorHost {
   }
 
   warn(code: string, text: string, { once = false } = {}): void {
-    // The change of an async action needs no warning if the row gets it.
-    if (code === 'CONTEXT_MUTATED' && this.#listener && this.findChanges()) return;
-    this.#report(code, text, once);
-  }
-
-  #report(code: string, text: string, once: boolean): void {
     const settings = this.#settings;
     this.afterSave((listener) => {
       if (!once || isNewWarning(settings, settings.machine, text)) listener.report(new SynodError(code, text));
@@ -283,7 +279,8 @@ export class Draft implements ActorHost {
       if (isRoot) this.#emitted.push(event);
     }
     for (const effect of step.effects) {
-      if (effect.kind === 'action' || !isInterceptedBy(effect.actor, live)) this.#defer(effect);
+      const isOfRow = effect.kind === 'action' || this.#uncalled.has(effect.actor);
+      if (isOfRow || !isInterceptedBy(effect.actor, live)) this.#effects.push(effect);
       else this.#fail(needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`));
     }
     // A restore also lists the promises that have finished, if their state is still active.
@@ -296,59 +293,13 @@ export class Draft implements ActorHost {
     throw error;
   }
 
-  #defer({ run }: DeferredEffect): void {
-    this.hasActions = true;
-    this.afterSave((listener) => {
-      const { failure, hasChanged } = this.live.transact(run);
-      const error = failure?.error;
-      if (isSynodError(error) && REFUSED_ACTION.includes(error.code))
-        return listener.fail(refusedActionError(this.name, error));
-      if (failure) listener.report(error);
-      if (hasChanged) this.#storeChanges();
-    });
-  }
-
-  /** Like an action, the call sees its parent's context as it is at this place of the step. */
   #deferFirstCall(start: PromiseStart): void {
     const { actor } = start;
-    const { live } = this;
-    const keeper = live.keeper as NonNullable<HostedActor['keeper']>;
-    const parent = live.actorAt(idPathOf(actor).slice(0, -1)) ?? live.root;
-    const place = keeper.placeOf(parent, Object(parent.getSnapshot()).context, { type: 'xstate.init' });
-    const call = () => {
+    this.#uncalled.add(actor);
+    this.live.deferCall(actor, () => {
       const run = this.work.runs.get(actor);
-      if (!run || this.#claimed.has(actor)) inRealTime(() => this.#listener?.call(this, start, run));
-    };
-    live.onAction(actor, () => keeper.run(place, () => actor.id, call));
-  }
-
-  #toSnapshot(): PersistedSnapshot {
-    const { name, live, work } = this;
-    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings);
-    return toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
-  }
-
-  #storeChanges(): void {
-    const { name } = this;
-    const { machine } = this.#settings;
-    const read = (snapshot: unknown) => fromPersistedSnapshot(name, snapshot, { machine }).record;
-    try {
-      const old = read(this.#saved);
-      this.#saved = this.#toSnapshot();
-      const changes = changesBetween(old, read(this.#saved));
-      if (changes.length > 0) this.#listener?.store(changes);
-    } catch (cause) {
-      this.#listener?.fail(lostChangeError(name, `it cannot be stored (${describeError(cause)})`, cause));
-    }
-  }
-
-  /** As after a restore by XState, the input of a repeated call is a copy, and shares nothing with the context. */
-  #watchingInput(start: PromiseStart): PromiseStart {
-    const { actor } = start;
-    const args = { ...start.args, input: copyData(start.args.input) };
-    const before = fingerprintOf(args.input);
-    const text = `A repeated call of the promise "${actor.id}" has changed its input in place, which does not reach the context; return the new value, and assign() it.`;
-    const check = () => fingerprintOf(args.input) === before || this.#report('CONTEXT_MUTATED', text, true);
-    return { ...start, args, create: async (given) => Promise.resolve(start.create(given)).finally(check) };
+      this.#uncalled.delete(actor);
+      if (!run || this.#claimed.has(actor)) this.#listener?.call(start, run);
+    });
   }
 }

@@ -38,23 +38,21 @@ export const falseAfterWriteError = (name: string): SynodError =>
     { definite: false },
   );
 
-export const lostChangeError = (name: string, why: string, cause?: unknown): SynodError =>
+/** The faults of an action that Synod finds keep their own codes. */
+const REFUSED_ACTION = ['CONTEXT_MUTATED', 'ACTION_RETURNED'];
+
+/** Actions run after the save, so their errors are not definite. */
+export const actionFailedError = (name: string, cause: unknown): SynodError =>
   new SynodError(
-    'CONTEXT_MUTATED',
-    `"${name}" has stored its step, but not what an action or a promise then changed in the context, because ${why}. Make that change in assign(), which is stored together with the step.`,
+    isSynodError(cause) && REFUSED_ACTION.includes(cause.code) ? cause.code : 'ACTION_FAILED',
+    `The step of "${name}" is stored, but an action has failed, so its later effects have not started: ${describeError(cause)}`,
     { definite: false, cause },
   );
-
-/** Actions run after the save, so the error of one that Synod refuses is not definite. */
-export const refusedActionError = (name: string, { code, message }: SynodError): SynodError =>
-  new SynodError(code, `The step of "${name}" is stored, but an action has had no effect on it. ${message}`, {
-    definite: false,
-  });
 
 export const failedKeyError = (name: string, code: string): SynodError =>
   new SynodError(
     code,
-    `"${name}" has already taken the event with this key, but has not stored all that its actions or promises did. Repeating the call does not run them again; check the row.`,
+    `"${name}" has already taken the event with this key, but an action of that step has failed. Repeating the call does not run it again; check the row.`,
     { definite: false },
   );
 

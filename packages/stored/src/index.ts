@@ -4,6 +4,7 @@ export type {
   StoredChange,
   StoredMachine,
   StoredMachineOptions,
+  StoredOutcome,
   StoredResult,
   StoredRow,
   StoredRows,

@@ -2,9 +2,6 @@ import { fingerprintOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { Turns } from './turns.ts';
 
-/** An app may build any number of charts. */
-const MAX_CHARTS = 1_000;
-
 const idsOf = ({ id, states }: AnyStateNode): unknown[] => [id, Object.values(states).map(idsOf)];
 
 /**
@@ -18,15 +15,4 @@ export class Process {
   readonly turns = new Turns();
   /** Names it in the marks of its writes. It is drawn at the first call, because a worker cannot do so earlier. */
   writer: string | undefined;
-  readonly #changedInPlace = new Set<string>();
-
-  /** Whether an action of this chart has changed a context in place. */
-  changesInPlace(chart: string): boolean {
-    return this.#changedInPlace.has(chart);
-  }
-
-  noteChangeInPlace(chart: string): void {
-    if (this.#changedInPlace.size >= MAX_CHARTS) this.#changedInPlace.clear();
-    this.#changedInPlace.add(chart);
-  }
 }

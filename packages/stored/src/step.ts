@@ -1,4 +1,4 @@
-import { describeError, isPromise, isSynodError, unlessThrown } from '@synod/statechart/internal';
+import { isPromise, unlessThrown, withCaller } from '@synod/statechart/internal';
 import {
   type EventOutcome,
   type InternalActor,
@@ -7,21 +7,12 @@ import {
   resolvePromise,
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import { Draft } from './draft.ts';
-import {
-  busyError,
-  failedKeyError,
-  invalidError,
-  lostChangeError,
-  notFoundError,
-  refusedError,
-  workFailedError,
-} from './errors.ts';
-import type { InPlaceChange } from './in-place.ts';
+import { type ActionFailure, Draft } from './draft.ts';
+import { busyError, failedKeyError, invalidError, notFoundError, refusedError, workFailedError } from './errors.ts';
 import { withoutCredentials } from './log.ts';
 import type { CallResult } from './promise-call.ts';
 import type { Settings } from './settings.ts';
-import type { StoredChange, StoredRow } from './types.ts';
+import type { StoredChange, StoredOutcome, StoredRow } from './types.ts';
 import { newRun, type Run } from './work.ts';
 
 // Computes the next step of a row, without any effect. The order is: the amendments, a kept result, the first
@@ -40,6 +31,7 @@ interface EventTask {
   readonly event: EventObject;
   /** The ids of a child. */
   readonly path?: readonly string[];
+  readonly by?: unknown;
   readonly key?: string | undefined;
   /** Of the event, if it has a key. */
   readonly fingerprint?: string | undefined;
@@ -63,10 +55,11 @@ export type Task =
   | { readonly kind: 'retry'; readonly discardResults: boolean }
   | { readonly kind: 'wake' };
 
-/** What the effects of a stored step leave for the row: a change in place, or the failure of the call with a key. */
-export type Amendment = InPlaceChange | { readonly key: string; readonly code: string };
-
-export const isInPlaceChange = (amendment: Amendment): amendment is InPlaceChange => !('key' in amendment);
+/** The failure of an action, which a further step stores. `key` is that of the action's call, and `code` its error's. */
+export interface Amendment extends ActionFailure {
+  readonly key: string | undefined;
+  readonly code: string;
+}
 
 export interface StepInput {
   readonly settings: Settings;
@@ -75,10 +68,6 @@ export interface StepInput {
   readonly row: StoredRow | undefined;
   readonly task: Task;
   readonly amendments: readonly Amendment[];
-  /** Whether the process has seen an action of this chart change a context in place. */
-  readonly changesInPlace: boolean;
-  /** The writes whose hold does not keep the step waiting. */
-  readonly passedHolds: readonly (string | undefined)[];
   readonly now: number;
   /** Each is false once the call has taken its share of steps. That work is then left to `wake`. */
   readonly claimsCalls: boolean;
@@ -101,30 +90,18 @@ export interface Step {
   /** The amendments that the step has dealt with. */
   readonly amendments?: readonly Amendment[];
   readonly isRepeat?: boolean;
-  readonly outcome: EventOutcome | undefined;
+  readonly outcome: StoredOutcome | undefined;
 }
 
 const NOT_TAKEN: EventOutcome = { taken: false, guards: [] };
 const CONDITION_FAILED: EventOutcome = { taken: false, guards: ['(if)'] };
 
-/**
- * Returns the step, or the write for whose hold it must wait.
- * @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft` and `Keys`.
- */
-export function nextStep(input: StepInput): Step | { readonly heldBy: string } {
+/** @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft` and `Keys`. */
+export function nextStep(input: StepInput): Step {
   const { name, row, task, now, firesTimers, amendments } = input;
   if (!row && task.kind !== 'create') throw notFoundError(name);
   const draft = open(input);
-  const { heldBy } = draft.work;
-  // A transaction may have the row's lock, which the holder needs.
-  if (heldBy && !input.isInTransaction && !input.passedHolds.includes(heldBy)) {
-    draft.close();
-    return { heldBy };
-  }
-  if (amendments.length > 0) {
-    draft.close();
-    return { ...stepOfAmendments(input), isOfTask: false, amendments };
-  }
+  if (amendments.length > 0) return { ...stepOfAmendments(input, draft), isOfTask: false, amendments };
   const kept = [...draft.work.runs.values()].find(({ result, error }) => result && !error);
   const isTimerDue = !!row && (draft.timers[0]?.dueAt ?? Infinity) <= now;
   if (!kept?.result && !isTimerDue) return stepOfTask(input, draft);
@@ -136,15 +113,10 @@ export function nextStep(input: StepInput): Step | { readonly heldBy: string } {
   return { ...step, isOfTask: false };
 }
 
-function open(
-  { settings, name, now, row, task, isInTransaction }: StepInput,
-  changes?: readonly InPlaceChange[],
-): Draft {
+function open({ settings, name, now, row, task }: StepInput): Draft {
   const input = task.kind === 'create' ? task.input : undefined;
-  const draft = new Draft(settings, name, now, row ? { row, changes } : { input });
+  const draft = new Draft(settings, name, now, row ? { row } : { input });
   refusing(draft, row ? 'its restored state' : 'its input', () => draft.start());
-  // Any write ends a hold.
-  draft.hasChanged ||= !!draft.work.heldBy && !isInTransaction;
   return draft;
 }
 
@@ -157,27 +129,17 @@ function refusing<T>(draft: Draft, what: string, work: () => T): T {
   }
 }
 
-function stepOfAmendments(input: StepInput): Step {
-  const finishWithKeys = (draft: Draft) => {
-    for (const each of input.amendments) {
-      if (isInPlaceChange(each)) continue;
-      draft.work.keys.fail(each.key, each.code);
-      draft.hasChanged = true;
-    }
-    return finish(input, draft);
-  };
-  try {
-    const draft = open(input, input.amendments.filter(isInPlaceChange));
-    draft.hasChanged = true;
-    if (input.changesInPlace) draft.work.noteChangeInPlace(input.now);
-    return finishWithKeys(draft);
-  } catch (cause) {
-    const unchanged = open(input);
-    // An overlap with another call fails no call, because its caller would repeat a step that is stored.
-    if (isSynodError(cause, 'CONTEXT_MUTATED')) unchanged.effectFailed(cause);
-    else unchanged.afterSave((listener) => listener.fail(lostChangeError(input.name, describeError(cause), cause)));
-    return finishWithKeys(unchanged);
+/** Lets the promises that a failed action has kept from starting wait for `retry`. */
+function stepOfAmendments(input: StepInput, draft: Draft): Step {
+  const { keys, runs } = draft.work;
+  for (const { key, code, error: cause, skipped } of input.amendments) {
+    if (key !== undefined) keys.fail(key, code);
+    for (const [actor, run] of runs)
+      if (!run.result && skipped.some(({ id, calls }) => id === run.id && calls === run.calls))
+        runs.set(actor, { ...run, error: noteFailure(draft, `An action before the promise "${actor.id}"`, cause) });
+    draft.hasChanged ||= key !== undefined;
   }
+  return finish(input, draft);
 }
 
 function stepOfTask(input: StepInput, draft: Draft): Step {
@@ -202,13 +164,14 @@ function stepOfTask(input: StepInput, draft: Draft): Step {
   }
 }
 
-function stepOfEvent(input: StepInput, draft: Draft, { event, path, key, fingerprint, condition }: EventTask): Step {
+function stepOfEvent(input: StepInput, draft: Draft, task: EventTask): Step {
+  const { event, path, by, key, fingerprint, condition } = task;
   const { live, work, name } = draft;
   const first = key === undefined ? undefined : work.keys.outcomeOf(name, key, fingerprint);
-  if (first) return { ...finish(input, draft, first), isRepeat: true };
+  if (first) return { ...finish(input, draft, { ...first, repeated: true }), isRepeat: true };
   if (condition && !holds(condition, live.snapshot)) return finish(input, draft, CONDITION_FAILED);
   if (live.snapshot.status !== 'active') return finish(input, draft, NOT_TAKEN);
-  const step = live.send(event, path);
+  const step = live.send(by === undefined ? event : withCaller(event, by), path);
   const outcome = outcomeOfStep(step) ?? NOT_TAKEN;
   draft.take(step);
   // An eventless transition may act on an event that no transition has taken.
@@ -300,7 +263,7 @@ function clearFailures(draft: Draft, discardResults: boolean, now: number): void
     if (error) work.runs.set(actor, { ...newRun(now), result: discardResults ? undefined : result });
 }
 
-function finish(input: StepInput, draft: Draft, outcome?: EventOutcome): Step {
+function finish(input: StepInput, draft: Draft, outcome?: StoredOutcome): Step {
   if (input.claimsCalls) claimCalls(input, draft);
   draft.close();
   if (!draft.hasChanged)
@@ -308,9 +271,6 @@ function finish(input: StepInput, draft: Draft, outcome?: EventOutcome): Step {
   const mustWait = input.isInTransaction && (draft.hasEffects || !!input.settings.onCommit);
   const mark = mustWait ? draft.work.addMark() : undefined;
   const write = draft.work.addWrite(input.writer);
-  // The actions of a transaction run at any time after its commit, so nothing waits for them.
-  const mayHold = draft.hasActions && input.claimsCalls && !input.isInTransaction;
-  draft.work.holds = mayHold && (input.changesInPlace || draft.work.changesInPlace);
   return { draft, change: draft.toChange(), write, mark, isOfTask: true, outcome };
 }
 

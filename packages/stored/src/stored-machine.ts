@@ -41,8 +41,8 @@ export function storedMachineIn<TMachine extends AnyStateMachine, TRevision, TId
       return perform(shared, id, { kind: 'create', input: parsed }, given);
     },
     async send(id, event: EventObject, given) {
-      checkOptions('send', given, 'if key rows defer');
-      const { key, if: condition } = given ?? {};
+      checkOptions('send', given, 'if key by rows defer');
+      const { key, by, if: condition } = given ?? {};
       // XState's own events would let a request stop the machine, or stand in for a timer or a promise.
       if (typeof event?.type !== 'string' || event.type.startsWith('xstate.'))
         throw invalidError('event', `send an object such as { type: 'PAY' }, whose type does not begin with "xstate."`);
@@ -51,7 +51,7 @@ export function storedMachineIn<TMachine extends AnyStateMachine, TRevision, TId
       if (condition !== undefined && typeof condition !== 'function') throw invalidError('option if', 'use a function');
       const parsed = schemas?.parseEvent(`"${nameOf(id)}"`, event) ?? event;
       const fingerprint = key && fingerprintOf(event);
-      return perform(shared, id, { kind: 'event', event: parsed, key, fingerprint, condition }, given) as never;
+      return perform(shared, id, { kind: 'event', event: parsed, by, key, fingerprint, condition }, given) as never;
     },
     async get(id, given) {
       checkOptions('get', given, 'rows');

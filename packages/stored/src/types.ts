@@ -81,7 +81,7 @@ export interface StoredMachineOptions<
    * It runs before the step's actions, and like them: a crash can skip it, and its error goes to `onError`.
    */
   readonly onCommit?: ((id: TId, change: StoredChange<TMachine>) => unknown) | undefined;
-  /** Receives warnings, and the errors that come after a save, such as those of actions. Default: the console. */
+  /** Receives warnings, and the errors that come after a save, and that no caller gets. Default: the console. */
   readonly onError?: ((error: unknown, id: TId) => void) | undefined;
   /** XState's option of this name, as from `createSynodInspector`. It also sees a step whose save has a conflict. */
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
@@ -99,7 +99,8 @@ export interface StoredCallOptions<
   readonly rows?: StoredRows<TMachine, TRevision, TId> | undefined;
   /**
    * Gets the actions and promises of the stored steps, which the call then does not run. Call `effects` after the
-   * COMMIT, or pass its result to `waitUntil`. It never rejects, and its further steps do not use `rows`.
+   * COMMIT, or pass its result to `waitUntil`. It rejects if an action of the call's own step fails, and its further
+   * steps do not use `rows`.
    * With `rows`, it first loads the row, and runs only the effects of the steps that have committed. The row remembers
    * its last 100 such steps.
    */
@@ -116,6 +117,9 @@ export interface StoredResult<TMachine extends AnyStateMachine = AnyStateMachine
   readonly error: string | null;
 }
 
+/** Whether the event of a `send` took a transition. A repeated key gets its first outcome, with `repeated`. */
+export type StoredOutcome = EventOutcome & { readonly repeated?: true };
+
 /** The options of `send`. */
 export interface StoredSendOptions<
   TMachine extends AnyStateMachine = AnyStateMachine,
@@ -123,10 +127,12 @@ export interface StoredSendOptions<
   TId = string,
 > extends StoredCallOptions<TMachine, TRevision, TId> {
   /**
-   * Makes the call safe to repeat. The row remembers the key of an event that it has taken for a day, and its last 20
-   * keys beyond that. The same key with another event fails with `KEY_REUSED`.
+   * Makes the call safe to repeat. The row remembers the key of an event that it has taken for four days, and its
+   * last 20 keys beyond that. The same key with another event fails with `KEY_REUSED`.
    */
   readonly key?: string | undefined;
+  /** The caller, such as a user. `callerOf(event)` returns it, also for the `event` that `save` gets. */
+  readonly by?: unknown;
   /**
    * The machine gets the event only if this holds for the snapshot that the step would replace. Otherwise the outcome
    * is `{ taken: false, guards: ['(if)'] }`. It is asked again after each conflict.
@@ -148,13 +154,13 @@ export interface StoredMachine<TMachine extends AnyStateMachine = AnyStateMachin
   /**
    * Gives the machine an event.
    * @throws SynodError `STORED_NOT_FOUND`, `EVENT_REFUSED`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`, `KEY_REUSED`,
-   * `STORED_KEYS_FULL`.
+   * `STORED_KEYS_FULL`. After the step is stored: `ACTION_FAILED`, `CONTEXT_MUTATED`, `ACTION_RETURNED`.
    */
   send(
     id: TId,
     event: EventFrom<TMachine>,
     options?: StoredSendOptions<TMachine, TRevision, TId>,
-  ): Promise<StoredResult<TMachine> & { readonly outcome: EventOutcome }>;
+  ): Promise<StoredResult<TMachine> & { readonly outcome: StoredOutcome }>;
   /**
    * Reads the row as it is, and does not wait for other calls. It fires no timer, calls no promise and saves nothing.
    * The result is undefined if there is no snapshot.

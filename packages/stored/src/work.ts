@@ -16,9 +16,6 @@ import { Keys, type KeysRecord } from './keys.ts';
 const MAX_MARKS = 100;
 const MAX_WRITERS = 20;
 
-/** How long a row remembers a change in place, in milliseconds. The app may have moved it into `assign` since. */
-const IN_PLACE_MS = 30 * 86_400_000;
-
 /** A promise whose result the machine has not taken. */
 export interface Run {
   /** Tells this invocation from a later one at the same path. */
@@ -47,10 +44,6 @@ export interface WorkRecord extends KeysRecord {
   readonly marks?: readonly string[] | undefined;
   /** For each of the latest writers, its name and the id of its last write. */
   readonly writes?: readonly string[] | undefined;
-  /** Set if the last write holds the row: other calls wait for what its actions change in place. */
-  readonly isHeld?: true | undefined;
-  /** When the row last got a change in place. It tells a new process to hold the row. */
-  readonly inPlaceAt?: number | undefined;
 }
 
 const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
@@ -70,22 +63,15 @@ export class Work {
   readonly runs = new Map<InternalActor, Run>();
   failedTimers: readonly FailedTimer[];
   readonly keys: Keys;
-  /** The write that holds the loaded row. */
-  readonly heldBy: string | undefined;
-  /** Whether the next write holds the row. */
-  holds = false;
-  #inPlaceAt: number | undefined;
   #marks: readonly string[];
   #writes: readonly string[];
 
   constructor(now: number, record: WorkRecord = {}, restored?: RestoreResult) {
-    const { runs = [], failedTimers = [], marks = [], writes = [], inPlaceAt = -Infinity } = record;
-    if (now < inPlaceAt + IN_PLACE_MS) this.#inPlaceAt = inPlaceAt;
+    const { runs = [], failedTimers = [], marks = [], writes = [] } = record;
     this.failedTimers = failedTimers;
     this.keys = new Keys(record, now);
     this.#marks = marks;
     this.#writes = writes;
-    this.heldBy = record.isHeld && writes.at(-1);
     for (const { path, result: stored, ...run } of runs) {
       const actor = restored?.actorAt(path);
       if (!restored || !actor) continue;
@@ -112,14 +98,6 @@ export class Work {
 
   failTimer(timer: HostedTimer, error: string): void {
     this.failedTimers = [...this.failedTimers, { timer: keyOf(timer), error }];
-  }
-
-  get changesInPlace(): boolean {
-    return this.#inPlaceAt !== undefined;
-  }
-
-  noteChangeInPlace(now: number): void {
-    this.#inPlaceAt = now;
   }
 
   addWrite(writer: string): string {
@@ -157,8 +135,6 @@ export class Work {
       ...this.keys.toRecord(),
       marks: orUndefined(this.#marks),
       writes: this.#writes,
-      isHeld: this.holds || undefined,
-      inPlaceAt: this.#inPlaceAt,
     };
   }
 }

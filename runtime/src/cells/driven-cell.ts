@@ -191,12 +191,13 @@ export class DrivenCell extends ActorCell {
     const { live } = this;
     const error = transaction.failure?.error;
     const isRefusable = !previous || !transaction.hasStarted;
+    const wouldRepeat = this.wouldRepeat(transaction, undone?.transaction, step.cause);
     (undone ?? step).span?.end(error);
     if (this.hasEnded) return undefined;
     if (live) this.trace?.observer.abandon(live.root as never);
     if (!live || (start && isRefusable)) {
       transaction.keep();
-      if (!spawn) return void this.fail(error);
+      if (!spawn) return void this.fail(error, undefined, wouldRepeat);
       step.answer = () => spawn.reject(error);
       return void super.kill();
     }
@@ -204,7 +205,7 @@ export class DrivenCell extends ActorCell {
     const restart = undone ? live.undo(transaction, undone.transaction) : live.undo(transaction);
     if (live.snapshot !== this.snapshots.latest) this.snapshots.next(live.snapshot);
     // A restarted callback may send the same event again, so its restarts are delayed and counted.
-    if (type === undefined || !isRefusable || (restart && !entry)) return void this.fail(error, entry);
+    if (type === undefined || !isRefusable || (restart && !entry)) return void this.fail(error, entry, wouldRepeat);
     step.answer = this.refuse(type, error, entry, transaction.hasActed);
     // An undo cannot take back each change in place, such as one within an error. The actor is restored then.
     if (!this.#matchesStored()) return entry ? this.#restart() : void this.fail(error);
@@ -268,8 +269,8 @@ export class DrivenCell extends ActorCell {
     this.begin();
   }
 
-  protected override fail(cause: unknown, entry?: ArrivedMessage): void {
-    super.fail(cause, entry);
+  protected override fail(cause: unknown, entry?: ArrivedMessage, wouldRepeat?: boolean): void {
+    super.fail(cause, entry, wouldRepeat);
     const text = `${this.address} is restarting; try again later. It failed with: ${describeError(cause)}`;
     this.#restarting = new SynodError('ACTOR_CRASHED', text, { cause });
     for (const waiting of this.mailbox.drain()) {

@@ -172,13 +172,14 @@ export class HostingCell extends ActorCell {
     const error = step.failure?.error;
     // Keep a step once one of its promises has started: it may have had external effects, such as a payment.
     const undone = before && !step.hasStarted ? before.step : undefined;
+    const wouldRepeat = this.wouldRepeat(step, undone, cause);
     if (before && !undone) this.#keep(before, cause);
     else before?.release(false);
     if (this.live !== live) return this.#interrupted(step, cause);
     this.trace?.observer.abandon(live.root as never);
     this.waiting = undefined;
     const isRefusable = !before || undone !== undefined;
-    if (cause.start && isRefusable) return this.#undoStart(step, cause, before);
+    if (cause.start && isRefusable) return this.#undoStart(step, cause, before, wouldRepeat);
     this.#outputs?.keep([...step.touched, ...(undone?.touched ?? [])]);
     const isStored = undone && before?.isWritten;
     const restart = undone ? live.undo(step, undone) : live.undo(step);
@@ -187,15 +188,15 @@ export class HostingCell extends ActorCell {
       const lost = () => this.#outputs?.prune();
       if (isStored) this.conclude({ outputs: [], changes: actorFieldChanges(this.save()), isActive: true, lost });
     } catch (unstorable) {
-      // An action has changed the earlier context in place.
-      return this.fail(unstorable, cause.entry);
+      // The undo has missed a change in place, such as one within an error.
+      return this.fail(unstorable, cause.entry, wouldRepeat);
     }
     if (live.snapshot !== this.snapshots.latest) this.snapshots.next(live.snapshot);
     if (this.live !== live) return this.#interrupted(undefined, cause);
     // A restarted callback may send the same event again, which would loop forever.
     const mayRepeat = restart && !cause.entry;
     if (cause.type === undefined || mayRepeat || !isRefusable || !this.containsFailures)
-      return this.fail(error, cause.entry);
+      return this.fail(error, cause.entry, wouldRepeat);
     const notify = this.refuse(cause.type, error, cause.entry, step.hasActed);
     if (isStored) this.writer.outbox.push(notify, undefined, [], (lost) => this.#lost(lost, cause));
     else notify();
@@ -206,12 +207,13 @@ export class HostingCell extends ActorCell {
   }
 
   /** Handles a failed first step, and restores the previous content of the storage. */
-  #undoStart(step: StepTransaction, { start, spawn }: StepCause, stored: Stored | undefined): void {
+  #undoStart(step: StepTransaction, cause: StepCause, stored: Stored | undefined, wouldRepeat: boolean): void {
+    const { start, spawn } = cause;
     const error = step.failure?.error;
     const { storage } = this.host;
     const name = this.name;
     for (const each of [step, stored?.step]) each?.keep();
-    if (!spawn) return this.fail(error);
+    if (!spawn) return this.fail(error, undefined, wouldRepeat);
     const isWritten = stored?.isWritten;
     this.kill();
     const changes = [

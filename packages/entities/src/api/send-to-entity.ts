@@ -1,6 +1,6 @@
 import { type Address, type Message, sendToActor } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
-import { checkOptions, noteMadeAction } from '@synod/statechart/internal';
+import { checkOptions, noteMadeMessage, noteUsedMessage, unusedMessageError } from '@synod/statechart/internal';
 import type {
   AnyActorLogic,
   EventFromLogic,
@@ -44,6 +44,10 @@ type AnyInput = NonNullable<unknown> | null | undefined;
 /** An input of `unknown` would absorb the function in `Expression`, whose argument would then have no type. */
 type InputOf<TReceiver> = unknown extends InputFrom<TReceiver> ? AnyInput : InputFrom<TReceiver>;
 
+function refuseAwait(): never {
+  throw unusedMessageError('An async function');
+}
+
 /**
  * An action that sends an event from one entity to another: `sendToEntity('stock', ({ context }) => context.sku, {
  * type: 'RESERVE' })`. The message is stored with the step. It takes effect once, after the sender's earlier messages
@@ -75,10 +79,10 @@ export function sendToEntity<
   } = {},
 ): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage, Address, TParams>> {
   checkOptions('sendToEntity', options, 'input optional');
-  noteMadeAction('sendToEntity');
   const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage, Address, TParams>(
     ENTITY_OUTBOX,
     (args, params) => {
+      noteUsedMessage(action);
       const resolve = (value: unknown) => (typeof value === 'function' ? value(args, params) : value);
       const input = 'input' in options && { input: resolve(options.input) };
       const name = typeof to === 'object' ? to.name : to;
@@ -92,6 +96,9 @@ export function sendToEntity<
       };
     },
   );
+  noteMadeMessage(action);
+  // `await sendToEntity(…)` must fail, because it sends nothing.
+  Object.defineProperty(action, 'then', { value: refuseAwait });
   // The checker reads which events entities send.
   return Object.assign(action, { messages: [event] });
 }

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { noteMadeAction } from '@synod/statechart/internal';
+import { noteUsedMessage } from '@synod/statechart/internal';
 import { copyData } from '@synod/statechart/internal/host';
 import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
@@ -62,7 +62,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
   options: EntitiesOptions<TMachine, TFields>,
 ): Promise<EntitiesApi<TMachine, TFields>> {
   // An action may have built this machine.
-  noteMadeAction();
+  noteUsedMessage();
   checkNodeOptions('entities', options, ENTITIES_OPTIONS);
   const settings = readEntitySettings(options as EntitiesOptions);
   warnOfConflicts(settings);

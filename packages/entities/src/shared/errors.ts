@@ -44,13 +44,6 @@ export const entityTooLargeError = (
   advice = 'keep large data elsewhere',
 ) => new SynodError('ENTITY_TOO_LARGE', `${what} has ${bytes} bytes, and ${maxBytes} are allowed; ${advice}.`);
 
-export const lostChangeError = (label: string) =>
-  new SynodError(
-    'CONTEXT_MUTATED',
-    `The entity ${label} has stored the step, but perhaps not what its action has then changed in place; return a new value from assign() instead.`,
-    { definite: false },
-  );
-
 export const entityBusyError = (limit: string) =>
   new SynodError('ENTITY_BUSY', `Reached the limit of ${limit}; try again later.`);
 

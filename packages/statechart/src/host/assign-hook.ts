@@ -4,8 +4,6 @@ import { describeReturnedAction, isReturnedAction } from '../returned-action.ts'
 import { KEEPER, synchronous, unlessPromise } from '../returned-promise.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
-import type { InternalActor } from './internals.ts';
-import type { Fields } from './storable.ts';
 import { checkGuard } from './synchronous-guards.ts';
 
 // Shows each new context to its keeper before the next action of the step can change it in place.
@@ -13,14 +11,10 @@ import { checkGuard } from './synchronous-guards.ts';
 /** Undefined for an actor that is not stored. */
 const keeperOf = (scope: AnyActorScope | undefined): ContextKeeper | undefined => Object(scope?.system)[KEEPER];
 
-const actorOf = (scope: AnyActorScope | undefined) => scope?.self as unknown as InternalActor;
-
 /** Makes the context of a compiled `assign`. Unlike the faster `ContextMerger`, it keeps fields with symbol keys. */
 export function mergeContext(before: object, change: object | null | undefined, scope?: AnyActorScope): object {
-  const keeper = keeperOf(scope);
-  keeper?.stopTracking(actorOf(scope));
   const context = Object.assign({}, before, unlessPromise(change, scope?.system, 'An assign'));
-  keeper?.assigned(actorOf(scope), before, context, change);
+  keeperOf(scope)?.assigned(before, context);
   return context;
 }
 
@@ -30,7 +24,7 @@ type AppFunction = (...args: unknown[]) => unknown;
 
 /** The private parts of XState's actions (5.19 to 5.33). */
 interface Assigning {
-  readonly assignment?: AppFunction | Fields;
+  readonly assignment?: AppFunction | object;
   /** Set for `enqueueActions`, whose `resolve` returns further actions. */
   readonly collect?: AppFunction;
   /** Set for `raise`, `emit` and `sendTo`. */
@@ -69,33 +63,16 @@ function hookAction(given: unknown): void {
       synchronous(Object(result[1]).event, 'The function of an event');
       return result;
     }
-    const actor = actorOf(scope);
     if (collect) {
       const result = resolveEnqueuing(collect, resolveWith, snapshot.machine, scope.system);
-      keeper.noteRead(actor);
+      keeper.noteCode();
       return result;
     }
-    let change: object | undefined;
-    const compute: AppFunction = (...given) => {
-      change = unlessPromise(changeOf(assignment as AppFunction | Fields, given), scope.system, 'An assign');
-      // XState's own copy of the context is no use of its fields.
-      keeper.stopTracking(actor);
-      return change;
-    };
-    const result = resolveWith({ assignment: compute });
-    keeper.assigned(actor, snapshot.context, result[0].context, change);
+    const compute: AppFunction = (...given) => synchronous((assignment as AppFunction)(...given), 'An assign');
+    const result = resolveWith(typeof assignment === 'function' ? { assignment: compute } : options);
+    keeper.assigned(snapshot.context, result[0].context);
     return result;
   };
-}
-
-function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): object | undefined {
-  if (typeof assignment === 'function') return assignment(...args) as object | undefined;
-  const change: Fields = {};
-  for (const key of Object.keys(assignment)) {
-    const value = assignment[key];
-    change[key] = typeof value === 'function' ? value(...args) : value;
-  }
-  return change;
 }
 
 /** @throws SynodError `ACTION_RETURNED` if the app's function returns an action that it has not enqueued. */

@@ -1,11 +1,17 @@
 import type { AnyActorLogic } from 'xstate';
 import { builtInStartOf, hasCallbackTransition } from '../built-in-start.ts';
+import { describeChangedInput } from '../changed-in-place.ts';
 import { unlessThrown } from '../errors.ts';
-import { isPromise } from '../realms.ts';
+import { unusedMessageError, watchMessages } from '../returned-action.ts';
+import { catchRejection } from '../returned-promise.ts';
 import { fromCallback, fromPromise } from '../xstate.ts';
+import { copyData } from './copy-data.ts';
+import { DataCopies } from './data-copies.ts';
 import type { InternalActor } from './internals.ts';
+import { isObject } from './watched-object.ts';
 
 // XState does not see the errors of async callbacks and of abort listeners, so they would end the process.
+// Promises and callbacks get a copy of their input, which may hold objects of the context.
 
 /** The start of an actor of `fromPromise`. `create` is the app's function. */
 export interface PromiseStart {
@@ -22,16 +28,13 @@ export interface Container {
   readonly isMuted: boolean;
   /** Receives an error of an effect that XState does not see. With `isFatal`, the actor cannot go on. */
   onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void;
+  /** Receives the text that reports a change of a copy, which no step stores. */
+  onLateChange(text: string): void;
   onPromise(start: PromiseStart): PromiseLike<unknown>;
 }
 
 /** Whether the starts of this logic reach `onPromise`. */
 export const isHostedPromise = (logic: AnyActorLogic): boolean => builtInStartOf(logic) === 'promise';
-
-/** Calls `report` if `result` is a promise that rejects. */
-export function catchRejection(result: unknown, report: (error: unknown) => void): void {
-  if (isPromise(result)) result.catch(report);
-}
 
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
 
@@ -54,10 +57,36 @@ export function containedLogic(logic: AnyActorLogic, of: ContainerOf): AnyActorL
   return result;
 }
 
+/** Calls the app's function. It fails if it makes a `sendToEntity`, and a change of its input is reported. */
+function checkedCall(actor: InternalActor, call: PromiseStart['create'], args: object, container: Container) {
+  const name = typeof actor.src === 'string' ? actor.src : actor.id;
+  const machine: string = Object(actor._parent?.logic).id;
+  const { input } = args as PromiseStart['args'];
+  const copies = new DataCopies();
+  const before = copies.of(input);
+  let hasMessage = false;
+  const result = watchMessages(
+    () => call(args),
+    () => (hasMessage = true),
+  );
+  const refuse = () => Promise.reject(unusedMessageError(`The promise "${name}" of the machine "${machine}"`));
+  const called = hasMessage ? Promise.resolve(result).then(refuse) : Promise.resolve(result);
+  const reportsChange = () => {
+    copies.outdate();
+    const hasChanged = copies.of(input) !== before;
+    if (hasChanged) container.onLateChange(describeChangedInput(name, machine));
+    return hasChanged;
+  };
+  if (isObject(input) && !reportsChange()) called.then(reportsChange, reportsChange);
+  return called;
+}
+
 function containedPromise(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
-  const create = logic.config as PromiseStart['create'];
-  const promise: AnyActorLogic = fromPromise((args) => {
-    const actor = args.self as never;
+  const call = logic.config as PromiseStart['create'];
+  const promise: AnyActorLogic = fromPromise((given) => {
+    const actor = given.self as never;
+    const args = { ...given, input: copyData(given.input) };
+    const create = (each: object) => checkedCall(actor, call, each, of(actor));
     const guard = (signal: Target) => guardListeners(signal, (error) => of(actor).onStrayError(actor, error, false));
     guard(args.signal);
     return of(actor).onPromise({ actor, args, create, guard, hasMachineEnded: () => of(actor).isMuted });
@@ -77,7 +106,7 @@ function containedCallback(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic
     const report = (isFatal: boolean) => (error: unknown) => of(actor).onStrayError(actor, error, isFatal);
     const receive: typeof args.receive = (listener) =>
       args.receive((event) => catchRejection(listener(event), report(true)));
-    const cleanup = create({ ...args, receive });
+    const cleanup = create({ ...args, input: copyData(args.input), receive });
     catchRejection(cleanup, report(true));
     return typeof cleanup === 'function' ? () => catchRejection(cleanup(), report(false)) : undefined;
   });

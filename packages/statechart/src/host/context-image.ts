@@ -1,6 +1,6 @@
 import { isDate } from '../dates.ts';
 import { type Fields, isActor } from './storable.ts';
-import type { Contents } from './watched-object.ts';
+import { type Contents, isObject } from './watched-object.ts';
 
 /** A cycle, which only a migration can make, soon reaches this depth. */
 const MAX_DEPTH = 64;
@@ -21,11 +21,28 @@ export class ContextImage {
     return contexts.every((context) => image.#add(context, 0)) ? image : undefined;
   }
 
-  /** Whether each object in the fields of a context was a field of a restored one. */
+  /** Whether each object in the fields of a context was a field of a restored one, and no field is NaN. */
   hasFieldsOf(context: object): boolean {
     for (const key in context) {
       const value = (context as Fields)[key];
-      if (typeof value === 'object' && value !== null && !this.#fields.has(value)) return false;
+      if (isObject(value) ? !this.#fields.has(value) : Number.isNaN(value)) return false;
+    }
+    return true;
+  }
+
+  /** Whether each object still holds what it held. */
+  get isUnchanged(): boolean {
+    const list = this.#list;
+    for (let at = 0; at < list.length;) {
+      const object = list[at] as Fields;
+      const end = at + 2 + (list[at + 1] as number);
+      at += 2;
+      if (Array.isArray(object)) {
+        for (const item of object) if (!Object.is(list[at++], item)) return false;
+      } else if (object.constructor === Object) {
+        for (const key in object) if (list[at++] !== key || !Object.is(list[at++], object[key])) return false;
+      } else if (!isDate(object) || !Object.is(list[at++], object.getTime())) return false;
+      if (at !== end) return false;
     }
     return true;
   }

@@ -1,7 +1,8 @@
-// A migration that reads a field which does not exist computes NaN.
+// A step or a migration that reads a field which does not exist computes NaN.
 
 import { isDate } from '../dates.ts';
 import { isMap } from '../realms.ts';
+import { isActor } from './storable.ts';
 
 type Numbers = ReadonlyMap<string, number>;
 
@@ -10,7 +11,7 @@ export function numbersIn(context: object): Numbers {
   const numbers = new Map<string, number>();
   const seen = new Set<unknown>();
   const visit = (owner: object, prefix: string): void => {
-    if (seen.has(owner) || ArrayBuffer.isView(owner)) return;
+    if (seen.has(owner) || ArrayBuffer.isView(owner) || isActor(owner)) return;
     seen.add(owner);
     for (const [key, value] of isMap(owner) ? owner : Object.entries(owner)) {
       const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');
@@ -22,6 +23,20 @@ export function numbersIn(context: object): Numbers {
   return numbers;
 }
 
+/** The paths of the NaNs that `after` has gained. One that has only moved within a list is not among them. */
+function newNaNs(before: Numbers, after: Numbers): string[] {
+  const notNumbersOf = (numbers: Numbers) => [...numbers.keys()].filter((path) => Number.isNaN(numbers.get(path)));
+  const old = new Set(notNumbersOf(before));
+  const all = notNumbersOf(after);
+  return all.length > old.size ? all.filter((path) => !old.has(path)) : [];
+}
+
+/** The path of a number that NaN has replaced. */
+export const replacedByNaN = (before: Numbers, after: Numbers): string | undefined =>
+  newNaNs(before, after).find((path) => before.has(path));
+
+const countOf = (numbers: Numbers): number => [...numbers.values()].filter((each) => !Number.isNaN(each)).length;
+
 export const describeNaN = (path: string): string =>
   `"context" of a migration gives NaN for ${path}; check the fields that it reads`;
 
@@ -30,14 +45,10 @@ export const describeNaN = (path: string): string =>
  * Throws if a stored number is lost too: NaN has replaced it, or the context has fewer numbers.
  */
 export function addedNaN(before: Numbers, after: Numbers): string | undefined {
-  const notNumbersOf = (numbers: Numbers) => [...numbers.keys()].filter((path) => Number.isNaN(numbers.get(path)));
-  const old = notNumbersOf(before);
-  const all = notNumbersOf(after);
-  if (all.length <= old.length) return undefined;
-  const added = all.filter((path) => !old.includes(path));
+  const added = newNaNs(before, after);
   // A number in place of a list's item is no fault of the migration. `checkUpgrade` generates such items.
   const hadNoItem = added.some((path) => before.has(path.replace(/(\.\d+)\..*/, '$1')));
-  const hasFewer = !hadNoItem && after.size - all.length < before.size - old.length;
+  const hasFewer = !hadNoItem && countOf(after) < countOf(before);
   const lost = added.find((path) => hasFewer || before.has(path));
   if (lost) throw new Error(describeNaN(lost));
   return added[0];

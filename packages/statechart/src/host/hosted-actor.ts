@@ -4,8 +4,10 @@ import { assert } from '../assert.ts';
 import { setDueTime } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
 import { setHost } from '../place.ts';
+import { unusedMessageError, watchMessages } from '../returned-action.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
+import type { ActionCopies } from './action-copies.ts';
 import type { ActorHost } from './actor-host.ts';
 import { eventForChild } from './child-schemas.ts';
 import { isHostedPromise, type PromiseStart } from './contained-logic.ts';
@@ -47,6 +49,8 @@ export class HostedActor implements Interceptor, ActorTree {
   #step: StepTransaction | undefined = new StepTransaction();
   /** Collects the events that deferred effects send while they run. */
   #sent: ActorDelivery[] | undefined;
+  /** Set if the first snapshot was computed with a mistake that XState does not see. */
+  #startFailure: StepTransaction['failure'];
   /** True while actors are being stopped silently. */
   isMuted = false;
   #skipsSnapshots = false;
@@ -63,11 +67,12 @@ export class HostedActor implements Interceptor, ActorTree {
     const inspect = (event: InspectionEvent) => this.onInspection(event);
     const options = snapshot ? { snapshot, id, logger, inspect } : { input, id, logger, inspect };
     const create = () => createActor(machine, options as never);
-    this.root = withWallClock(host.wallClock, create) as unknown as InternalActor;
+    this.root = this.#watched(machine, create) as unknown as InternalActor;
     // Free the restored snapshots, which XState would otherwise keep for the lifetime of the actors.
     for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
     // The spread with which XState builds the options gives each of them a hidden class of its own. Copies share one.
     for (const actor of this.living) actor.options = Object.assign({}, actor.options);
+    this.#startFailure = this.#step?.failure;
     this.#step = undefined;
   }
 
@@ -107,6 +112,7 @@ export class HostedActor implements Interceptor, ActorTree {
   start(): StepTransaction {
     return this.transact((step) => {
       step.isDirty = true;
+      step.failure = this.#startFailure;
       this.root.start();
     });
   }
@@ -160,12 +166,11 @@ export class HostedActor implements Interceptor, ActorTree {
       const sent: ActorDelivery[] = [];
       this.#sent = sent;
       step.deliveries = deliveries;
-      for (const effect of effects) {
-        if (effect.kind !== 'action') this.keeper?.noteCode();
-        if (!step.failure && !this.isMuted) step.runEffect(effect);
-      }
+      for (const effect of effects) if (!this.isMuted) step.runEffect(effect);
+      step.checkActions();
       this.#sent = undefined;
-      for (const delivery of sent) this.onRelay(delivery);
+      const copies = effects.find((each) => each.copies)?.copies;
+      for (const each of sent) this.onRelay(copies ? { ...each, event: copies.withOriginals(each.event) } : each);
     });
   }
 
@@ -212,7 +217,7 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#step = this.scheduler.transaction = step;
     this.keeper?.beginStep(step);
     try {
-      withWallClock(this.#host.wallClock, () => work(step));
+      this.#watched(this.root.logic as AnyStateMachine, () => work(step));
       if (!step.failure) this.#host.endStep?.(this, step);
     } catch (error) {
       step.failure ??= { error };
@@ -265,7 +270,6 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   onUpdate(actor: InternalActor, snapshot: Snapshot<unknown>, event: EventObject): void {
-    this.keeper?.stopTracking(actor);
     if (!actor._parent) {
       if (snapshot.status === 'error') return this.onError(actor, snapshot.error);
       if (snapshot.status !== 'active') this.#step?.touchSubscribers(actor);
@@ -298,8 +302,13 @@ export class HostedActor implements Interceptor, ActorTree {
     emit(event);
   }
 
-  onAction(actor: InternalActor, run: () => void): void {
-    this.#effect({ actor, kind: 'action', run });
+  onAction(actor: InternalActor, run: () => void, copies: ActionCopies): void {
+    this.#effect({ actor, kind: 'action', run, copies });
+  }
+
+  /** Gives the call of a promise that the host holds its place among the step's effects. */
+  deferCall(actor: InternalActor, call: () => void): void {
+    this.#effect({ actor, kind: 'start', run: () => inRealTime(call) });
   }
 
   onActionReturned(text: string, isLate: boolean): void {
@@ -324,6 +333,15 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#step?.crash(actor, error));
   }
 
+  /** Runs the machine's functions on the host's clock. The step fails if they drop a message to an entity. */
+  #watched<T>({ id }: AnyStateMachine, work: () => T): T {
+    const run = () => withWallClock(this.#host.wallClock, work);
+    const refuse = () => {
+      if (this.#step) this.#step.failure ??= { error: unusedMessageError(`A step of the machine "${id}"`) };
+    };
+    return this.keeper ? watchMessages(run, refuse) : run();
+  }
+
   #hasEffects(actor: InternalActor): boolean {
     return hasEffects(actor) && !(this.#host.holdsPromises && isHostedPromise(actor.logic));
   }
@@ -345,7 +363,6 @@ export class HostedActor implements Interceptor, ActorTree {
     const { system } = source ?? target;
     system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
     if (!isInterceptedBy(target, this)) return target._send(event);
-    this.keeper?.track(target);
     try {
       if (event === step.outsideEvent && source) event = eventForChild(this.snapshot.machine, target.logic, event);
     } catch (error) {
@@ -366,27 +383,18 @@ export class HostedActor implements Interceptor, ActorTree {
     const actor = event.actorRef as unknown as InternalActor;
     if (event.type === '@xstate.microstep' && step?.trigger?.target === actor)
       step.trigger.selected ??= event._transitions;
-    if (event.type === '@xstate.microstep') this.keeper?.noteMicrostep(actor);
     if (event.type === '@xstate.actor') this.#adopt(actor);
     else if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
       assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);
-    else if (step && event.type === '@xstate.action' && !this.#host.defersEffects)
-      step.hasActed ||= !event.action.type.startsWith('xstate.');
-    const { keeper } = this;
-    if (!keeper) return this.#host.inspect(event);
-    keeper.isHostReading = true;
-    try {
-      this.#host.inspect(event);
-    } finally {
-      keeper.isHostReading = false;
-    }
+    else if (step && event.type === '@xstate.action' && !this.keeper && !event.action.type.startsWith('xstate.'))
+      step.hasActed = step.hasRunAction = true;
+    this.#host.inspect(event);
   }
 
   #adopt(actor: InternalActor): void {
     const { unnamed } = this;
     if (!actor._parent) interceptSystem(actor.system, this);
     if (!actor._parent) setHost(actor.system, this.#host);
-    if (actor._parent && actor.options.input !== undefined) this.keeper?.noteRead(actor._parent);
     interceptActor(actor, this.keeper);
     nameUnnamed(actor as unknown as AnyActorRef, () => ++this.unnamed);
     this.living.add(actor);

@@ -1,12 +1,13 @@
 import type { AnyActorScope, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
-import { nameOfAction } from '../changed-in-place.ts';
+import { isSynodError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import { isPlainObject, isPromise } from '../realms.ts';
-import { describeIdleCall, describeReturnedAction, isReturnedAction, watchMadeActions } from '../returned-action.ts';
-import { KEEPER } from '../returned-promise.ts';
+import { describeReturnedAction, isReturnedAction, unusedMessageError, watchMessages } from '../returned-action.ts';
+import { catchRejection, KEEPER } from '../returned-promise.ts';
 import { refuseXState6 } from '../supported.ts';
+import type { ActionCopies } from './action-copies.ts';
 import { hookAssigns } from './assign-hook.ts';
-import { type Container, catchRejection, containedLogic } from './contained-logic.ts';
+import { type Container, containedLogic } from './contained-logic.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import { hookDelays } from './delays.ts';
 import { initWithOwnContext } from './initial-context.ts';
@@ -29,11 +30,9 @@ export interface Interceptor extends Container {
   onError(actor: InternalActor, error: unknown): void;
   onEmit(actor: InternalActor, event: EventObject, emit: AnyActorScope['emit']): void;
   /** Receives a custom action to run later. */
-  onAction(actor: InternalActor, run: () => void): void;
+  onAction(actor: InternalActor, run: () => void, copies: ActionCopies): void;
   /** `isLate` is true for an async action. */
   onActionReturned(text: string, isLate: boolean): void;
-  /** Receives the text that reports a change in place which no step has stored. */
-  onLateChange(text: string): void;
   onActionPending(action: Promise<unknown>): void;
 }
 
@@ -126,22 +125,15 @@ export function interceptActor(actor: InternalActor, keeper: ContextKeeper | und
   }
   scope.actionExecutor = (action) => {
     const isCustom = !!action.exec && !action.type.startsWith('xstate.');
-    const passed = keeper && (isCustom ? action.params : dataOf(action));
-    if (passed !== undefined) keeper?.noteRead(actor);
     if (!isCustom) return actionExecutor(action);
-    actionExecutor({ ...action, exec: keeper ? deferred(actor, action, keeper) : () => runAtOnce(actor, action) });
+    actionExecutor({
+      ...action,
+      exec: keeper ? deferred(actor, action, keeper.copies) : () => runAtOnce(actor, action),
+    });
   };
 }
 
 type Action = Parameters<AnyActorScope['actionExecutor']>[0];
-
-/** The input of a built-in action, or its event if that has further fields. These may come from the context. */
-function dataOf({ params }: Action): unknown {
-  const { event = {}, input } = Object(params);
-  return Object.keys(event).length > 1 ? event : input;
-}
-
-const call = ({ exec, info, params }: Action): unknown => exec?.(info, params);
 
 /** Reports a returned action. For an async action, it returns a promise to which a rejection passes on. */
 function checkResult(actor: InternalActor, { type }: Action, result: unknown): Promise<void> | undefined {
@@ -149,39 +141,52 @@ function checkResult(actor: InternalActor, { type }: Action, result: unknown): P
     if (isReturnedAction(value))
       of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id), isLate);
   };
-  return isPromise(result) ? result.then((value) => check(value, true)) : void check(result, false);
+  if (!isPromise(result)) return void check(result, false);
+  // A returned `sendToEntity` rejects the promise.
+  const fail = (error: unknown) => {
+    if (!isSynodError(error, 'ACTION_RETURNED')) throw error;
+    of(actor).onActionReturned(error.message, true);
+  };
+  return result.then((value) => check(value, true), fail);
 }
 
 /** The rejection of an async action stays unhandled, as under `createActor`. */
 function runAtOnce(actor: InternalActor, action: Action): void {
-  const pending = checkResult(actor, action, call(action));
+  const pending = checkResult(actor, action, action.exec?.(action.info, action.params));
   if (pending) of(actor).onActionPending(pending);
 }
 
 /** Returns the function that XState calls in place of a custom action of a stored machine. */
-function deferred(actor: InternalActor, action: Action, keeper: ContextKeeper): () => void {
-  const place = keeper.placeOf(actor, action.info.context, action.info.event);
-  keeper.track(actor, action.info.context);
-  const nameOf = () => nameOfAction(actor.logic as AnyStateMachine, action.exec, action.type);
+function deferred(actor: InternalActor, action: Action, copies: ActionCopies): () => void {
+  const { type, exec, info, params } = action;
+  const machine = actor.logic as AnyStateMachine;
+  const placed = copies.place({ machine, type, exec, context: info.context, event: info.event, params });
+  const call = () => exec?.({ ...info, context: placed.context, event: copies.begin(placed) }, placed.params as never);
+  const refuse = (result: unknown) => {
+    const { message } = unusedMessageError(`The action "${type}" of the machine "${machine.id}"`);
+    if (!isReturnedAction(result)) of(actor).onActionReturned(message, false);
+  };
   const run = () => {
-    const onIdle = (name: string) =>
-      of(actor).onActionReturned(describeIdleCall(action.type, Object(actor.logic).id, name), false);
-    const result = keeper.run(place, nameOf, () => watchMadeActions(() => call(action), onIdle));
-    const checked = checkResult(actor, action, result);
+    const checked = checkResult(actor, action, watchMessages(call, refuse));
     if (!checked) return;
-    const pending = keeper.watchAsync(place, nameOf, checked, (text) => of(actor).onLateChange(text));
+    const pending = copies.watch(placed, checked, (text) => of(actor).onLateChange(text));
     catchRejection(pending, (error) => of(actor).onStrayError(actor, error, false));
     of(actor).onActionPending(pending);
   };
-  return () => of(actor).onAction(actor, asOfNow(actor, run));
+  return () => of(actor).onAction(actor, asOfNow(actor, run, copies), copies);
 }
 
 /** Wraps a deferred action, so that `self.getSnapshot()` inside it returns the snapshot from when it was deferred. */
-function asOfNow(actor: InternalActor, action: () => void): () => void {
+function asOfNow(actor: InternalActor, action: () => void, { data }: ActionCopies): () => void {
   const seen = actor._snapshot;
   return () => {
     const latest = actor._snapshot;
-    actor._snapshot = seen;
+    actor._snapshot = {
+      ...seen,
+      get context() {
+        return data.of(Object(seen).context);
+      },
+    } as never;
     try {
       action();
     } finally {

@@ -8,7 +8,7 @@ export { ArgumentSchemas } from './argument-schemas.ts';
 export { chartShapeOf, checkShape, childMachinesOf, shapeCommand } from './check-shape.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
-export { isSame, withDefaults, without as withoutPaths } from './context-parts.ts';
+export { withDefaults, without as withoutPaths } from './context-parts.ts';
 export { copyData } from './copy-data.ts';
 export { StorageDecoder } from './decoder.ts';
 export { deadlineEventsOf } from './delays.ts';
@@ -38,7 +38,6 @@ export {
   type SnapshotContent,
   toPersistedSnapshot,
 } from './json-snapshot.ts';
-export { fittingTraits } from './json-traits.ts';
 export type { MatchesShape } from './matches-shape.ts';
 export {
   changesValues,

@@ -1,12 +1,10 @@
 import { unlessThrown } from '../errors.ts';
-import { isError, isPlainObject } from '../realms.ts';
+import { isError } from '../realms.ts';
 import { emptyLike } from './copy-data.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { StorageEncoder } from './encoder.ts';
 import { ActorLink, type Fields, isActor } from './storable.ts';
-import { type Contents, WatchedObject } from './watched-object.ts';
-
-export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+import { type Contents, isObject, replaceWithin, WatchedObject } from './watched-object.ts';
 
 /** Receives an object that has been changed in place, and what it held before. */
 export type ChangeListener = (watched: WatchedObject, before: Contents) => void;
@@ -22,6 +20,7 @@ export class OwnObjects {
   #copies: Map<object, WatchedObject> | undefined;
   /** The objects that differ from their stored form, or hold an instance that does. */
   #unfinished: Set<WatchedObject> | undefined;
+  #hasNaN = false;
   #searches = 0;
   /** The number of the latest search of `findChanges`, or 0 if the machine may have objects that it has not reached. */
   #fullSearch = 0;
@@ -33,6 +32,17 @@ export class OwnObjects {
   /** Whether `takeStoredForm` has anything to replace. */
   get hasUnfinished(): boolean {
     return this.#unfinished !== undefined;
+  }
+
+  has(object: object): boolean {
+    return this.#watched.has(object);
+  }
+
+  /** Whether a new or changed object has held NaN or an invalid date since the last call. */
+  takeHasNaN(): boolean {
+    const hasNaN = this.#hasNaN;
+    this.#hasNaN = false;
+    return hasNaN;
   }
 
   /** Takes a value that nothing else has, such as a decoded one, without copying it. */
@@ -61,19 +71,19 @@ export class OwnObjects {
 
   /** Reports each object within `roots` that has changed since it was last looked at. */
   findChanges(roots: readonly object[], onChange: ChangeListener): void {
-    const watchedRoots = roots.map((root) => this.watch(root));
-    this.#search(watchedRoots, (watched) => {
-      const before = watched.contents;
-      onChange(this.#read(watched), before);
-    });
-    this.#fullSearch = this.#searches;
-  }
-
-  /** The objects that `findChanges` would report. They stay unreported. */
-  changesIn(root: WatchedObject): WatchedObject[] {
-    const changes: WatchedObject[] = [];
-    this.#search([root], (watched) => changes.push(watched));
-    return changes;
+    const pending: (readonly WatchedObject[])[] = [roots.map((root) => this.watch(root))];
+    const search = ++this.#searches;
+    for (let parts = pending.pop(); parts; parts = pending.pop()) {
+      for (let at = 0; at < parts.length; at++) {
+        const watched = parts[at] as WatchedObject;
+        if (watched.search === search) continue;
+        watched.search = search;
+        const before = watched.contents;
+        if (!watched.holds(before)) onChange(this.#read(watched), before);
+        if (watched.parts.length > 0) pending.push(watched.parts);
+      }
+    }
+    this.#fullSearch = search;
   }
 
   /** Takes a change back. */
@@ -84,9 +94,9 @@ export class OwnObjects {
 
   /**
    * Replaces what does not come back unchanged from storage by what does, such as an error of the app's own class by
-   * a plain one. The changes that it meets go to `onChange`.
+   * a plain one.
    */
-  takeStoredForm(onChange: ChangeListener): void {
+  takeStoredForm(): void {
     const unfinished = this.#unfinished;
     if (!unfinished) return;
     const forms = new Map<object, unknown>();
@@ -97,7 +107,6 @@ export class OwnObjects {
       return forms.get(item);
     };
     for (const watched of unfinished) {
-      if (!watched.holds(watched.contents)) onChange(watched, watched.contents);
       if (watched.isIrregular) watched.makeRegular();
       watched.write(this.#read(watched).contents.map(formOf));
       this.#read(watched);
@@ -108,22 +117,9 @@ export class OwnObjects {
   /** Lets the fields of `holder` refer to the copies of objects, not to their originals. */
   referToCopies(holder: Fields, keys: readonly string[]): void {
     const seen = new Map<object, unknown>();
-    const replaced = (value: unknown): unknown => {
-      if (!isObject(value) || this.#watched.has(value)) return value;
-      const known = this.#copies?.get(value)?.object ?? seen.get(value);
-      if (known) return known;
-      seen.set(value, value);
-      if (!Array.isArray(value) && !isPlainObject(value)) return value;
-      // The container is not the machine's, so a change goes to a copy of it.
-      const outer = WatchedObject.copyOf(value);
-      const contents = outer?.read().map(replaced) ?? [];
-      if (!outer || outer.holds(contents)) return value;
-      outer.write(contents);
-      seen.set(value, outer.object);
-      return outer.object;
-    };
+    const ownOf = (part: object) => (this.has(part) ? part : this.#copies?.get(part)?.object);
     for (const key of keys) {
-      const value = replaced(holder[key]);
+      const value = replaceWithin(holder[key], ownOf, seen);
       if (!Object.is(value, holder[key])) Reflect.set(holder, key, value);
     }
   }
@@ -155,20 +151,6 @@ export class OwnObjects {
     this.#unfinished.add(watched);
   }
 
-  #search(roots: readonly WatchedObject[], onChanged: (watched: WatchedObject) => void): void {
-    const search = ++this.#searches;
-    const pending: (readonly WatchedObject[])[] = [roots];
-    for (let parts = pending.pop(); parts; parts = pending.pop()) {
-      for (let at = 0; at < parts.length; at++) {
-        const watched = parts[at] as WatchedObject;
-        if (watched.search === search) continue;
-        watched.search = search;
-        if (!watched.holds(watched.contents)) onChanged(watched);
-        if (watched.parts.length > 0) pending.push(watched.parts);
-      }
-    }
-  }
-
   /** Notes what an object holds now, and does so for each new object within it. */
   #read(first: WatchedObject, isClaimed = false): WatchedObject {
     const pending = [first];
@@ -178,6 +160,7 @@ export class OwnObjects {
       let holdsOriginals = false;
       for (let at = watched.hasParts ? 0 : contents.length; at < contents.length; at++) {
         const item = contents[at];
+        this.#hasNaN ||= Number.isNaN(item);
         if (!isObject(item)) continue;
         const part = this.#watched.get(item) ?? this.#copies?.get(item) ?? this.#enter(item, isClaimed, pending);
         if (!part) {

@@ -1,6 +1,6 @@
 import { isDate } from '../dates.ts';
 import { isBytes, isError, isMap, isSet, localPrototypeOf } from '../realms.ts';
-import { catchRejection } from './contained-logic.ts';
+import { catchRejection } from '../returned-promise.ts';
 import type { InternalActor } from './internals.ts';
 import { ERROR, errorClassOf, type Fields, isActor, RESERVED, type StoredError } from './storable.ts';
 import { addItems, itemsOf } from './traits.ts';

@@ -1,4 +1,6 @@
 import type { AnyMachineSnapshot, AnyTransitionDefinition, EventObject, Snapshot } from 'xstate';
+import type { ActionCopies } from './action-copies.ts';
+import { isHostedPromise } from './contained-logic.ts';
 import { hasEffects, type InternalActor, originalMethodsOf, RUNNING } from './internals.ts';
 
 interface Before {
@@ -13,6 +15,8 @@ export interface DeferredEffect {
   readonly actor: InternalActor;
   readonly kind: 'action' | 'start' | 'other';
   readonly run: () => void;
+  /** The copies on which a custom action works. */
+  readonly copies?: ActionCopies;
 }
 
 /** An event that has reached an actor without effects. */
@@ -51,18 +55,22 @@ export class StepTransaction {
   failure: { readonly error: unknown } | undefined;
   /** Whether custom actions or actors with side effects have run. These cannot be undone. */
   hasActed = false;
+  /** Whether a custom action has run. */
+  hasRunAction = false;
+  /** Whether the failure has kept a deferred effect from running. */
+  hasSkipped = false;
   /** Whether a deferred promise, callback or observable has started. */
   hasStarted = false;
   /** Whether stored data other than a snapshot has changed. */
   isDirty = false;
-  /** Whether code has changed a context in place during this step. */
-  isChangedInPlace = false;
   /** Whether the step has been committed. Only the cells of entities set it. */
   isStored = false;
   /** The number of events delivered in this step, used to detect endless loops. */
   deliveries = 0;
   microsteps = 0;
   readonly #before = new Map<InternalActor, Before>();
+  /** The copies of the custom actions that have run since `checkActions`. */
+  #unchecked: Set<ActionCopies> | undefined;
   readonly #undos: (() => void)[] = [];
   readonly #keeps: (() => void)[] = [];
 
@@ -80,6 +88,16 @@ export class StepTransaction {
     return this.#before.keys();
   }
 
+  /** Undefined for an actor that the step has not touched. */
+  snapshotBefore(actor: InternalActor): Snapshot<unknown> | undefined {
+    return this.#before.get(actor)?.snapshot;
+  }
+
+  /** Whether a promise has failed in the step. Ask before the undo. */
+  get hasRejection(): boolean {
+    return this.#before.keys().some(({ logic, _snapshot }) => _snapshot.status === 'error' && isHostedPromise(logic));
+  }
+
   /** Lets an actor of the machine handle an event. */
   deliver(target: InternalActor, event: EventObject): void {
     const outer = this.trigger;
@@ -94,23 +112,43 @@ export class StepTransaction {
   }
 
   /**
-   * As under `createActor`, an action that throws ends its actor. That actor's remaining actions and child starts are
-   * skipped.
+   * Runs a deferred effect, unless the step has failed. As under `createActor`, an action that throws ends its
+   * actor. That actor's remaining actions and child starts are skipped. With `isFinal`, no actor can take a further
+   * step, so the error fails this one.
    */
-  runEffect({ actor, kind, run }: DeferredEffect): void {
+  runEffect({ actor, kind, run, copies }: DeferredEffect, isFinal = false): void {
+    // A step that has started a promise can no longer be undone.
+    if (kind === 'start' && !this.hasStarted) this.checkActions();
+    this.hasSkipped = !!this.failure;
+    if (this.failure) return;
     const owner = kind === 'start' ? actor._parent : actor;
     if (kind !== 'other' && this.crashed.includes(owner as InternalActor)) return;
     this.hasActed = true;
+    this.hasRunAction ||= kind === 'action';
+    if (copies) this.#unchecked = (this.#unchecked ?? new Set()).add(copies);
     if (kind !== 'other') this.touch(actor);
     try {
       run();
       if (kind === 'start' && actor._snapshot.status !== 'error') this.hasStarted = true;
     } catch (error) {
+      if (isFinal) {
+        this.failure = { error };
+        return;
+      }
       // The parent of an actor that has ended cannot handle its error any more.
       if (kind !== 'action' || actor._processingStatus !== RUNNING) throw error;
       this.crashed.push(actor);
       this.crash(actor, error);
     }
+  }
+
+  /** Fails the step if the custom actions that have run have changed their context. */
+  checkActions(): void {
+    for (const copies of this.#unchecked ?? []) {
+      const error = !this.failure && copies.refusal();
+      if (error) this.failure = { error };
+    }
+    this.#unchecked = undefined;
   }
 
   /** Ends an actor with an error. */

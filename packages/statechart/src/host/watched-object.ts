@@ -1,6 +1,6 @@
 import type { EventObject } from 'xstate';
 import { isDate } from '../dates.ts';
-import { isBytes, isError, isMap, isSet } from '../realms.ts';
+import { isBytes, isError, isMap, isPlainObject, isSet } from '../realms.ts';
 import { isSenderKey, senderOf } from '../sender.ts';
 import { emptyLike } from './copy-data.ts';
 import { thrownObjects } from './salvage.ts';
@@ -9,6 +9,8 @@ import { addItems, itemsOf } from './traits.ts';
 
 /** What one object holds, as a flat list: its items, its keys and values in turn, its time, or a copy of its bytes. */
 export type Contents = readonly unknown[];
+
+export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /** The access to the contents of one kind of object. */
 interface Kind<T> {
@@ -125,6 +127,8 @@ function kindOf(object: object): Kind<never> {
   return isBytes(object) ? BYTES : FIELDS;
 }
 
+export const contentsOf = (object: object): unknown[] => kindOf(object).read(object as never);
+
 /** An event in a context is stored with its sender and receipt time. */
 const holdsSender = (object: object, key: PropertyKey): boolean =>
   isSenderKey(key) && 'type' in object && senderOf(object as EventObject) !== undefined;
@@ -161,6 +165,14 @@ export class WatchedObject {
     const isBare = kind === BYTES || (kind === ITEMS && Object.keys(original).length === Object(original).length);
     if (!isBare) watched.#copyFields(original);
     return watched;
+  }
+
+  /** As `copyOf`, but it may lack the contents, and the fields that are not stored. That is several times faster. */
+  static emptyLike(original: object): WatchedObject | undefined {
+    const prototype: unknown = Object.getPrototypeOf(original);
+    const isBare = prototype === Array.prototype || (prototype === Object.prototype && !('type' in original));
+    if (!isBare || isActor(original) || thrownObjects.has(original)) return WatchedObject.copyOf(original);
+    return new WatchedObject(prototype === Array.prototype ? [] : {});
   }
 
   get hasParts(): boolean {
@@ -211,6 +223,29 @@ export class WatchedObject {
       }
     }
   }
+}
+
+/**
+ * Returns `value` with each object replaced for which `replacementOf` has a result. The lists and plain objects that
+ * lead to one are copied. `seen` holds the results for these.
+ */
+export function replaceWithin<T>(
+  value: T,
+  replacementOf: (part: object) => object | undefined,
+  seen = new Map<object, unknown>(),
+): T {
+  if (!isObject(value)) return value;
+  const known = replacementOf(value) ?? seen.get(value);
+  if (known) return known as T;
+  seen.set(value, value);
+  if ((!Array.isArray(value) && !isPlainObject(value)) || isActor(value)) return value;
+  const before = contentsOf(value);
+  const contents = before.map((part) => replaceWithin(part, replacementOf, seen));
+  const copy = isSameList(before, contents) ? undefined : WatchedObject.copyOf(value);
+  if (!copy) return value;
+  copy.write(contents);
+  seen.set(value, copy.object);
+  return copy.object as T;
 }
 
 /** Keeps hidden fields. It returns an instance of a class as it is. */

@@ -41,10 +41,13 @@ const properties: readonly Property[] = [
   property('Call Order', ({ seen }) => !seen.hasOvertakenCall),
   property('No Own Conflict', ({ seen }) => !seen.hasOwnConflict),
   property('Turn Without Promise', ({ line, processes }) => line.every((id) => !!processes[id].call?.tasks.length)),
-  property('Held Change Stored', ({ seen }) => !seen.hasDroppedHeldChange),
+  property('No Call After Failure', ({ seen }) => !seen.hasCalledSkipped),
+  property('Failure Told', ({ seen, hasFailingAction }) => !hasFailingAction || !seen.acknowledged.includes('again')),
   property('Exclusive Claim', ({ seen }) => !seen.hasCalledDuringClaim),
   property('Work Has wakeAt', ({ row }) =>
-    [row?.timerAt, row?.run?.dueAt].every((dueAt) => (row?.wakeAt ?? Infinity) <= (dueAt ?? Infinity)),
+    [row?.timerAt, row?.run?.isFailed ? null : row?.run?.dueAt].every(
+      (dueAt) => (row?.wakeAt ?? Infinity) <= (dueAt ?? Infinity),
+    ),
   ),
   {
     ...property('Work Finishes', ({ row, processes }) => {

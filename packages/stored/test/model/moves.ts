@@ -1,15 +1,5 @@
-import { type Model, nextStep, stepOfAmendment } from './step.ts';
-import {
-  type Amendment,
-  type Call,
-  PROCESSES,
-  type ProcessId,
-  type Row,
-  type Run,
-  type Step,
-  type Task,
-  type World,
-} from './world.ts';
+import { type Model, nextStep } from './step.ts';
+import { type Call, PROCESSES, type ProcessId, type Row, type Run, type Step, type Task, type World } from './world.ts';
 
 // The model of `src/call.ts`, and of its surroundings. A move is all that happens between two waits of a process.
 
@@ -37,10 +27,6 @@ const endsClaim = ({ row, seen }: World) =>
 const isLoading = (world: World, call: Call | null, id: ProcessId) =>
   !!call && call.tasks.length > 0 && !call.saving && hasTurn(world, id);
 
-/** Whether the call that holds the row has ended without another write. */
-const isHoldAbandoned = ({ row, processes }: World) =>
-  !!row?.isHeld && PROCESSES.every((id) => processes[id].call?.passedHold !== row.revision);
-
 function advanceClock({ world }: Acting): void {
   world.now = world.row?.wakeAt as number;
   world.seen.claims = world.seen.claims.filter(({ run }) => run.dueAt > world.now);
@@ -60,14 +46,6 @@ const PROCESS_MOVES = {
     apply: (acting) => begin(acting, { kind: 'wake' }),
   },
   load: { isPossible: isLoading, apply: load },
-  /** The call loads the row until it has waited for a second. */
-  outwait: {
-    isPossible: (world, call, id) => isLoading(world, call, id) && isHoldAbandoned(world),
-    apply: (acting) => {
-      acting.call.passedHold = acting.world.row?.revision as number;
-      load(acting);
-    },
-  },
   /** The database writes the row, or `save` returns false. */
   write: { isPossible: (_, call) => call?.saving?.isWritten === false, apply: write },
   /** `save` returns true. */
@@ -86,7 +64,7 @@ const PROCESS_MOVES = {
     isFault: true,
     isPossible: (world, call) => !!call && !world.isOneProcess,
     apply: (acting) => {
-      acting.world.processes[acting.id].hasSeenChange = undefined;
+      if (acting.call.amendment) acting.world.seen.skipped = null;
       endCall(acting, 'failed');
     },
   },
@@ -99,7 +77,10 @@ const CLOCK_MOVES = {
   stall: {
     isFault: true,
     isPossible: (world) => waits(world) && endsClaim(world) && isAnyoneBusy(world),
-    apply: advanceClock,
+    apply: (acting) => {
+      if (PROCESSES.some((id) => acting.world.processes[id].call?.amendment)) acting.world.seen.skipped = null;
+      advanceClock(acting);
+    },
   },
 } satisfies Record<string, Kind>;
 
@@ -156,7 +137,7 @@ function addTask({ world, call, id, rules }: Acting, task: Task): void {
 }
 
 function load(acting: Acting): void {
-  const { world, call, id, rules } = acting;
+  const { world, call, rules } = acting;
   const { row, now } = world;
   const { unconfirmed, amendment } = call;
   const task = call.tasks[0] as Task;
@@ -165,10 +146,7 @@ function load(acting: Acting): void {
     const isOfTask = unconfirmed.step.isOfTask && JSON.stringify(unconfirmed.task) === JSON.stringify(task);
     return endStep(acting, { ...unconfirmed.step, isOfTask });
   }
-  if (row && rules.waitsForHold(row) && call.passedHold !== row.revision) return;
-  const step = amendment
-    ? stepOfAmendment(row as Row, amendment)
-    : nextStep(acting, row, task, now, !!unconfirmed, !!world.processes[id].hasSeenChange);
+  const step = nextStep(acting, row, task, now, !!unconfirmed, amendment);
   world.seen.actions.push(...rules.actionsBeforeSave(step));
   if (step.row) call.saving = { step, isWritten: false };
   else endStep(acting, step);
@@ -197,7 +175,7 @@ function write(acting: Acting): void {
   const { world, call, id, rules } = acting;
   const { seen } = world;
   const saving = call.saving as NonNullable<Call['saving']>;
-  const { name, claim, isOfTask, wasTimerDue } = saving.step;
+  const { name, claim, isOfTask, amends, wasTimerDue } = saving.step;
   const row = saving.step.row as Row;
   if (!rules.maySave(world.row, row)) {
     seen.hasOwnConflict ||= world.isOneProcess;
@@ -205,9 +183,9 @@ function write(acting: Acting): void {
   }
   world.row = { ...row, revision: (world.row?.revision ?? 0) + 1 };
   saving.isWritten = true;
-  if (row.isHeld) call.passedHold = world.row.revision;
   const [task] = call.tasks;
-  const ended = isOfTask && task?.kind === 'result' ? task.claim : undefined;
+  const ended = amends ? call.amendment : isOfTask && task?.kind === 'result' ? task.claim : undefined;
+  if (task?.kind === 'retry') seen.skipped = null;
   seen.claims = seen.claims.filter(({ run }) => run.invocation !== ended?.invocation || run.calls !== ended.calls);
   if (claim && claim.dueAt > world.now) seen.claims.push({ by: id, run: claim });
   seen.hasOvertakenTimer ||= wasTimerDue && name !== 'timer';
@@ -215,28 +193,23 @@ function write(acting: Acting): void {
 }
 
 function endStep(acting: Acting, { name, claim, row, isOfTask, amends }: Step): void {
-  const { world, call, scenario } = acting;
+  const { call } = acting;
   call.saving = null;
-  if (amends) {
-    const { name, wasHeld } = call.amendment as Amendment;
-    world.seen.hasDroppedHeldChange ||= wasHeld && !row?.changes.includes(name);
-    call.amendment = undefined;
-  }
-  if (name && row && scenario.changesInPlace) changeInPlace(acting, name, row);
+  if (amends) call.amendment = undefined;
   if (name || claim) call.stored.push({ name, claim });
   call.wakeAt = row?.wakeAt ?? null;
   runEffects(acting);
   if (isOfTask) endTask(acting, 'done');
 }
 
-/** A further step stores the action's change, or only ends the hold. */
-function changeInPlace(acting: Acting, name: string, { changes, isHeld }: Row): void {
-  const { world, call, id } = acting;
-  if (name !== 'unkeyed') {
-    call.amendment = { name, before: changes, wasHeld: isHeld };
-    world.processes[id].hasSeenChange = true;
-  }
-  if (call.amendment || isHeld) addTask(acting, { kind: 'wake' });
+/** A further step stores the failure. If the claim has already ended, another process may come first. */
+function failAction(acting: Acting, claim: Run): void {
+  const { world, call, rules } = acting;
+  call.hasFailedAction = true;
+  if (world.now < claim.dueAt) world.seen.skipped = claim.invocation;
+  if (!rules.storesFailure()) return;
+  call.amendment = claim;
+  addTask(acting, { kind: 'wake' });
 }
 
 function runEffects(acting: Acting): void {
@@ -244,7 +217,10 @@ function runEffects(acting: Acting): void {
   const { seen, now } = world;
   for (const { name, claim } of call.stored) {
     if (name) seen.actions.push(name);
-    if (!claim || !rules.mayCall(claim, now)) continue;
+    const hasFailed = name === 'again' && !!acting.scenario.hasFailingAction;
+    if (hasFailed) failAction(acting, claim as Run);
+    if (!claim || !rules.mayCall(claim, now) || (hasFailed && !rules.callsAfterFailure())) continue;
+    seen.hasCalledSkipped ||= seen.skipped === claim.invocation;
     call.running.push(claim);
     seen.calls.push(claim.invocation);
     seen.hasCalledDuringClaim ||= seen.claims.some(({ by, run }) => by !== id && run.invocation === claim.invocation);
@@ -267,7 +243,7 @@ function endTask(acting: Acting, answer: Call['answer']): void {
     task?.kind === 'result' && task.isSuccess && task.claim.invocation === world.row?.run?.invocation;
   leaveTask(acting);
   if (call.answer === 'open') {
-    call.answer = answer;
+    call.answer = call.hasFailedAction ? acting.rules.answerAfterFailure() : answer;
     Object.assign(otherCall(acting) ?? {}, { isBehind: false });
   }
   if (call.tasks.length + call.running.length === 0) endCall(acting, call.answer);

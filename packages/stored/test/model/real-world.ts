@@ -29,7 +29,7 @@ export function viewOfModel(world: World) {
     return { io, promises: call.running.map(({ invocation }) => invocation) };
   });
   const { acknowledged, actions, calls } = seen;
-  const stored = row && { revision: row.revision, steps: row.steps, changes: row.changes, wakeAt: row.wakeAt };
+  const stored = row && { revision: row.revision, steps: row.steps, wakeAt: row.wakeAt };
   return { row: stored, waitsFor, acknowledged, actions, calls, errors: [] };
 }
 
@@ -45,6 +45,7 @@ interface Ending {
 }
 
 const LOST = new Error('connection lost');
+const FORBIDDEN = new Error('forbidden');
 
 export class RealWorld {
   #now = 0;
@@ -95,8 +96,8 @@ export class RealWorld {
     });
     const { acknowledged, actions, calls, errors } = this.#seen;
     for (const list of [acknowledged, actions, calls]) list.sort();
-    const { steps, changes } = row ? JSON.parse(row.json).context : Object();
-    const stored = row ? { revision: row.revision, steps, changes, wakeAt: row.wakeAt && row.wakeAt / SECOND } : null;
+    const { steps } = row ? JSON.parse(row.json).context : Object();
+    const stored = row ? { revision: row.revision, steps, wakeAt: row.wakeAt && row.wakeAt / SECOND } : null;
     return { row: stored, waitsFor, acknowledged, actions, calls, errors };
   }
 
@@ -104,8 +105,7 @@ export class RealWorld {
   async make({ kind, id }: Move, before: World): Promise<void> {
     if (kind === 'request' || kind === 'wake') await this.#begin(id, kind === 'wake' ? undefined : before);
     const call = this.#calls[id] as RealCall;
-    if (kind === 'request' || kind === 'wake' || kind === 'load') await this.#load(call);
-    else if (kind === 'outwait') while (call.load) await this.#load(call);
+    if (kind === 'request' || kind === 'wake' || kind === 'load') call.load?.();
     else if (kind === 'write') await this.#write(call);
     else if (kind === 'confirm') this.#takeSave(call).resolve(true as never);
     else if (kind === 'deny') await this.#failSave(call);
@@ -130,7 +130,7 @@ export class RealWorld {
       this.#calls[id] = undefined;
     };
     const ask = (): Promise<unknown> => {
-      if (request?.kind !== 'event') return request ? stored.create('1') : stored.wake('1');
+      if (request?.kind !== 'event') return stored[request?.kind ?? 'wake']('1');
       const { name, key, isConditional } = request;
       const isNew = ({ context }: AnyMachineSnapshot) => !context.steps.includes(name);
       return stored
@@ -142,15 +142,6 @@ export class RealWorld {
       .run(call, ask)
       .catch((error) => this.#report(error))
       .then(end);
-    await new Promise(setImmediate);
-  }
-
-  /** If the row is held, the pause before the next load passes. */
-  async #load(call: RealCall): Promise<void> {
-    call.load?.();
-    if (!this.#scenario.changesInPlace) return;
-    await new Promise(setImmediate);
-    vi.advanceTimersByTime(500);
     await new Promise(setImmediate);
   }
 
@@ -178,7 +169,8 @@ export class RealWorld {
   }
 
   #report(error: unknown): void {
-    if (error !== LOST && !String(error).includes('but returned false')) this.#seen.errors.push(String(error));
+    const isExpected = error === LOST || Object(error).cause === FORBIDDEN;
+    if (!isExpected && !String(error).includes('but returned false')) this.#seen.errors.push(String(error));
   }
 
   #open(process: Process): StoredMachine {
@@ -187,8 +179,7 @@ export class RealWorld {
       // A claim lasts a second longer than the time limit.
       actors: { work: { attempts: ATTEMPTS, backoffMs: BACKOFF * SECOND, timeoutMs: (CLAIM - 1) * SECOND } },
       now: () => this.#now,
-      // The model's row shows which changes in place are lost. No call may fail for them.
-      onError: (error) => Object(error).code === 'CONTEXT_MUTATED' || this.#report(error),
+      onError: (error) => this.#report(error),
       load: () =>
         new Promise((resolve) => {
           const call = this.#call;
@@ -211,9 +202,9 @@ function machineOf(scenario: Scenario, act: (name: string) => void, call: (invoc
     enqueueActions(({ context, event, enqueue }) => {
       const name = nameOf(event, context.invocation);
       enqueue.assign({ steps: [...context.steps, name] });
-      enqueue(({ context }) => {
+      enqueue(() => {
         act(name);
-        if (scenario.changesInPlace && name !== 'unkeyed') context.changes.push(name);
+        if (scenario.hasFailingAction && name === 'again') throw FORBIDDEN;
       });
     });
   const invoke = {
@@ -224,7 +215,7 @@ function machineOf(scenario: Scenario, act: (name: string) => void, call: (invoc
   };
   const named = step(({ type }) => type);
   return setup({ actors: { work: fromPromise(({ input }) => call(input as number)) } }).createMachine({
-    context: { steps: [], changes: [], invocation: 0 },
+    context: { steps: [], invocation: 0 },
     entry: step(() => 'create'),
     after: scenario.hasTimer ? { [TIMER_AT * SECOND]: { target: '.working', actions: step(() => 'timer') } } : {},
     on: {

@@ -10,9 +10,9 @@ export const rules = {
   runAfterResult: (_: Run): Run | null => null,
   /** Only the latest call may fail, because a later one could still succeed. */
   mayFail: (run: Run, claim: Run): boolean => run.calls === claim.calls,
-  mayClaim: (run: Run, now: number): boolean => run.dueAt <= now,
+  mayClaim: (run: Run, now: number): boolean => !run.isFailed && run.dueAt <= now,
   mayCall: (claim: Run, now: number): boolean => now < claim.dueAt,
-  dueTimes: ({ timerAt, run }: Row): (number | null)[] => [timerAt, run?.dueAt ?? null],
+  dueTimes: ({ timerAt, run }: Row): (number | null)[] => [timerAt, run && !run.isFailed ? run.dueAt : null],
   actionsBeforeSave: (_: Step): string[] => [],
   storedAfterEffects: (_: Call): Call['stored'] => [],
   /** A save that throws may have written the row. Only that of a result is repeated, after the call's other tasks. */
@@ -23,7 +23,9 @@ export const rules = {
   waitsForTurn: (_: Task): boolean => true,
   keepsTurn: ({ tasks }: Call): boolean => tasks.length > 0,
   claimsIn: (_: Task): boolean => true,
-  waitsForHold: ({ isHeld }: Row): boolean => isHeld,
+  callsAfterFailure: (): boolean => false,
+  storesFailure: (): boolean => true,
+  answerAfterFailure: (): Call['answer'] => 'failed',
 };
 
 export type Rules = typeof rules;
@@ -86,10 +88,22 @@ export const mutants: readonly { name: string; scenario: string; violates: strin
     rules: { keepsTurn: ({ tasks, running }) => tasks.length + running.length > 0 },
   },
   {
-    name: 'holds are ignored',
-    scenario: 'in place',
-    violates: 'Held Change Stored',
-    rules: { waitsForHold: () => false },
+    name: 'the effects go on after an action has thrown',
+    scenario: 'failing action',
+    violates: 'No Call After Failure',
+    rules: { callsAfterFailure: () => true },
+  },
+  {
+    name: 'the failure of an action is not stored',
+    scenario: 'failing action',
+    violates: 'No Call After Failure',
+    rules: { storesFailure: () => false },
+  },
+  {
+    name: 'a call succeeds although its action has thrown',
+    scenario: 'failing action',
+    violates: 'Failure Told',
+    rules: { answerAfterFailure: () => 'done' },
   },
   { name: 'keys are forgotten', scenario: 'events', violates: 'Event Once', rules: { isRepeat: () => false } },
   {

@@ -1,10 +1,10 @@
 import type { Rules } from './rules.ts';
 import {
-  type Amendment,
   ATTEMPTS,
   BACKOFF,
   CLAIM,
   type Row,
+  type Run,
   type Scenario,
   type Step,
   type Task,
@@ -16,14 +16,6 @@ export interface Model {
   readonly rules: Rules;
 }
 
-/** Stores a change in place, unless another one has come between. */
-export function stepOfAmendment(loaded: Row, { name, before }: Amendment): Step {
-  const fits = loaded.changes.length === before.length;
-  const changes = fits ? [...before, name] : loaded.changes;
-  const row = fits || loaded.isHeld ? { ...loaded, changes, isHeld: false } : null;
-  return { row, name: null, claim: null, amends: true, isOfTask: false, wasTimerDue: false };
-}
-
 /** The model of `src/step.ts`: computes the next step of a loaded row. */
 export function nextStep(
   { scenario, rules }: Model,
@@ -31,7 +23,7 @@ export function nextStep(
   task: Task,
   now: number,
   hadConflict: boolean,
-  hasSeenChange: boolean,
+  amendment?: Run,
 ): Step {
   const timerAt = scenario.hasTimer ? now + TIMER_AT : null;
   const empty: Row = {
@@ -42,12 +34,10 @@ export function nextStep(
     timerAt,
     run: null,
     wakeAt: null,
-    changes: [],
-    isHeld: false,
   };
   const row = structuredClone(loaded) ?? empty;
   const wasTimerDue = row.timerAt !== null && row.timerAt <= now;
-  const firesTimer = wasTimerDue && rules.firesTimerBefore(task);
+  const firesTimer = wasTimerDue && !amendment && rules.firesTimerBefore(task);
   let name: string | null = null;
 
   const enter = () => {
@@ -62,6 +52,8 @@ export function nextStep(
   if (!loaded) {
     name = 'create';
     enter();
+  } else if (amendment) {
+    if (row.run?.invocation === amendment.invocation && row.run.calls === amendment.calls) row.run.isFailed = true;
   } else if (firesTimer) {
     name = 'timer';
     row.timerAt = rules.timerAfterFiring(row);
@@ -70,6 +62,8 @@ export function nextStep(
     name = task.name;
     if (task.key) row.keys.push(task.key);
     if (name === 'again') enter();
+  } else if (task.kind === 'retry' && row.run?.isFailed) {
+    row.run = { invocation: row.invocation, dueAt: now, calls: 0, failures: 0 };
   } else if (task.kind === 'result' && row.run && rules.isResultOf(row.run, task.claim)) {
     const { claim, isSuccess } = task;
     const counts = isSuccess || rules.mayFail(row.run, claim);
@@ -82,7 +76,6 @@ export function nextStep(
     }
   }
   if (name) row.steps.push(name);
-  row.isHeld = !!name && (hasSeenChange || row.changes.length > 0);
 
   const claimed = row.run && rules.claimsIn(task) && rules.mayClaim(row.run, now) ? row.run : null;
   if (claimed) {
@@ -92,5 +85,6 @@ export function nextStep(
   const dueTimes = rules.dueTimes(row).filter((time) => time !== null);
   row.wakeAt = dueTimes.length > 0 ? Math.min(...dueTimes) : null;
   const hasChanged = JSON.stringify(row) !== JSON.stringify(loaded);
-  return { row: hasChanged ? row : null, name, claim: claimed && { ...claimed }, isOfTask: !firesTimer, wasTimerDue };
+  const step = { row: hasChanged ? row : null, name, claim: claimed && { ...claimed }, wasTimerDue };
+  return amendment ? { ...step, amends: true, isOfTask: false } : { ...step, isOfTask: !firesTimer };
 }

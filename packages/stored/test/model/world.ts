@@ -3,7 +3,7 @@
 //
 // The row's machine has one state, which invokes a promise. The event `again` and the timer enter that state anew, and
 // so begin the next invocation. Each transition appends its name to `steps`, and has an action of that name.
-// In a scenario with `changesInPlace`, each action but that of `unkeyed` appends that name to `changes`, in place.
+// In a scenario with `hasFailingAction`, the action of `again` throws.
 
 export const TIMER_AT = 90;
 export const CLAIM = 60;
@@ -19,6 +19,8 @@ export interface Run {
   dueAt: number;
   calls: number;
   failures: number;
+  /** Set while it waits for `retry`. */
+  isFailed?: true;
 }
 
 export interface Row {
@@ -29,15 +31,11 @@ export interface Row {
   timerAt: number | null;
   run: Run | null;
   wakeAt: number | null;
-  /** What actions have changed in place. */
-  changes: string[];
-  /** Whether the last write holds the row. */
-  isHeld: boolean;
 }
 
 /** A conditional event is sent only if the row does not have its step yet. */
 export type Task =
-  | { readonly kind: 'create' | 'wake' }
+  | { readonly kind: 'create' | 'wake' | 'retry' }
   | { readonly kind: 'event'; readonly name: string; readonly key?: string; readonly isConditional?: true }
   | { readonly kind: 'result'; readonly claim: Run; readonly isSuccess: boolean };
 
@@ -48,9 +46,9 @@ export interface Step {
   /** The transition that the machine has taken. */
   readonly name: string | null;
   readonly claim: Run | null;
-  /** Whether the step deals with the call's change in place. */
+  /** Whether the step stores the failure of the call's action. */
   readonly amends?: true;
-  /** False for a timer or a change in place, which go before the task. */
+  /** False for a timer or such a failure, which go before the task. */
   readonly isOfTask: boolean;
   /** Whether the timer was due when the row was loaded. */
   readonly wasTimerDue: boolean;
@@ -61,13 +59,6 @@ export interface Unconfirmed {
   readonly isWritten: boolean;
   /** Null if its task has ended. */
   readonly task: Task | null;
-}
-
-/** The change in place by the action `name`, whose step has stored `before`. */
-export interface Amendment {
-  readonly name: string;
-  readonly before: readonly string[];
-  readonly wasHeld: boolean;
 }
 
 /** The call of a process. A crash loses all of it. */
@@ -89,16 +80,17 @@ export interface Call {
   answer: 'open' | 'done' | 'failed';
   /** In one process: whether the step of an earlier request is still open. */
   isBehind: boolean;
-  amendment?: Amendment | undefined;
-  /** The revision whose hold does not keep the call waiting: its own, or one that has lasted too long. */
-  passedHold?: number;
+  /** The claim of the promise that a failed action has kept from starting, until the row has that failure. */
+  amendment?: Run | undefined;
+  hasFailedAction?: true;
 }
 
 export interface World {
   now: number;
   row: Row | null;
-  readonly processes: Record<ProcessId, { call: Call | null; requests: Task[]; hasSeenChange?: true | undefined }>;
+  readonly processes: Record<ProcessId, { call: Call | null; requests: Task[] }>;
   readonly isOneProcess: boolean;
+  readonly hasFailingAction: boolean;
   /** In one process: the caller that has the turn, and the one that waits for it. */
   line: ProcessId[];
   /** How many faults may still occur. */
@@ -116,7 +108,9 @@ export interface World {
     hasOvertakenCall: boolean;
     hasOwnConflict: boolean;
     hasDroppedResult: boolean;
-    hasDroppedHeldChange: boolean;
+    /** The invocation after a failed action, until `retry`, or a fault that keeps the failure from the row. */
+    skipped: number | null;
+    hasCalledSkipped: boolean;
   };
 }
 
@@ -127,17 +121,18 @@ export interface Scenario {
   readonly hasTimer: boolean;
   readonly hasPromise: boolean;
   readonly isOneProcess?: true;
-  readonly changesInPlace?: true;
+  readonly hasFailingAction?: true;
   readonly faults: number;
   /** The number of distinct states. */
   readonly states: number;
 }
 
-export const initialWorld = ({ requests, faults, isOneProcess }: Scenario): World => ({
+export const initialWorld = ({ requests, faults, isOneProcess, hasFailingAction }: Scenario): World => ({
   now: 0,
   row: null,
   processes: { a: { call: null, requests: [...requests.a] }, b: { call: null, requests: [...requests.b] } },
   isOneProcess: !!isOneProcess,
+  hasFailingAction: !!hasFailingAction,
   line: [],
   faults,
   seen: {
@@ -150,11 +145,13 @@ export const initialWorld = ({ requests, faults, isOneProcess }: Scenario): Worl
     hasOvertakenCall: false,
     hasOwnConflict: false,
     hasDroppedResult: false,
-    hasDroppedHeldChange: false,
+    skipped: null,
+    hasCalledSkipped: false,
   },
 });
 
 const CREATE: Task = { kind: 'create' };
+const RETRY: Task = { kind: 'retry' };
 const AGAIN: Task = { kind: 'event', name: 'again' };
 const UNKEYED: Task = { kind: 'event', name: 'unkeyed' };
 const KEYED: Task = { kind: 'event', name: 'keyed', key: 'k' };
@@ -205,11 +202,11 @@ export const scenarios: readonly Scenario[] = [
     states: 1_318,
   },
   {
-    name: 'in place',
-    requests: { a: [CREATE, KEYED, UNKEYED], b: [AGAIN] },
+    name: 'failing action',
+    requests: { a: [CREATE, AGAIN, RETRY], b: [] },
     hasTimer: false,
-    hasPromise: false,
-    changesInPlace: true,
+    hasPromise: true,
+    hasFailingAction: true,
     faults: 1,
     states: 3_853,
   },

@@ -93,15 +93,6 @@ export class EntityMachine implements CellDriver {
     return actors.flatMap((actor) => this.#runner?.waiting.get(actor) ?? []);
   }
 
-  /** Whether an action of the request's stored step has changed the context in place, and that is not stored yet. */
-  owesChangeOf({ caller, sequence }: NumberedRequest): boolean {
-    return [...(this.#committing ?? []), ...(this.#ready ?? [])].some(({ effects }) => {
-      const request = (effects?.receipt as StepCause | undefined)?.request;
-      const isOwn = request?.caller === caller && request.sequence === sequence;
-      return isOwn && !!effects?.previous && effects.transaction.isChangedInPlace && !effects.failure;
-    });
-  }
-
   get isLeaving(): boolean {
     return isLeftToNextOwner(this.#row);
   }
@@ -311,7 +302,7 @@ export class EntityMachine implements CellDriver {
     const request = (effects.receipt as StepCause | undefined)?.request;
     const note = !cell.hasEnded && effects.failure && noteOfFailure(row, effects.failure, request, row.now);
     if (note) row.note(note.change, undo ? undefined : note.reason);
-    // The process may end before the restarts do. An error waits for the last, because a new call may succeed.
+    // The process may end before the restarts do.
     if (this.isDown && !cell.isParked) this.#runner?.keepResults(false);
     // Only an undo delays the refusal.
     this.#stage(new RowStep(row, undo ? effects : undefined));

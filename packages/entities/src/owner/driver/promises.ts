@@ -48,8 +48,6 @@ export class EntityPromises {
    * begin before it is cleared.
    */
   readonly #mayHaveCalled = new WeakSet<object>();
-  /** The errors of last attempts, by the id of the run. A restart of the machine gets them again, without a call. */
-  readonly #lastErrors = new Map<string, unknown>();
 
   constructor(entity: SqlEntity) {
     this.#entity = entity;
@@ -109,7 +107,7 @@ export class EntityPromises {
 
   /**
    * The errors of promises that a failed step has tried to handle. Call it before the undo.
-   * An error without `onError` is itself the failure, and its promise is called again.
+   * An error without `onError` is itself the failure, and `resume` calls its promise again.
    */
   errorsOf(step: ActorStep): ArrivedResult[] {
     return [...(step.undone ?? step).transaction.touched].flatMap((actor) => {
@@ -138,7 +136,6 @@ export class EntityPromises {
     if (this.#resolved.delete(start.actor)) return new Promise(() => {});
     // On a lone instance, only the app itself can have created the entity.
     const mayBeEarly = isRestored || startUp.isOpening || ownership().members.length > 1;
-    if (this.#lastErrors.has(id)) return Promise.reject(this.#lastErrors.get(id));
     const earlier = this.memory.earlierCall(id, start);
     const missing = () => this.#missingKinds(start.args.signal);
     const app = mayBeEarly ? (startUp.ended(instance)?.then(missing) ?? missing()) : undefined;
@@ -167,11 +164,9 @@ export class EntityPromises {
     void this.#storeWaiting(actor, true);
   }
 
-  /** Forgets the calls and errors of promises that have ended. Call it with each stored state. */
+  /** Forgets the calls of promises that have ended. Call it with each stored state. */
   follow(state: EntityState): void {
     this.memory.follow(state);
-    for (const id of this.#lastErrors.keys())
-      if (state.error !== null || !state.runs?.some((run) => run.id === id)) this.#lastErrors.delete(id);
   }
 
   /** A call goes on while its entity restarts or is parked, even out of memory. */
@@ -240,7 +235,6 @@ export class EntityPromises {
         return await turn.use(() => this.#call(id, { ...start, args: { ...start.args, input } }, timeoutMs));
       } catch (error) {
         const isLast = signal.aborted || failures >= attempts || !(await mayRetry(row, policy, error));
-        if (isLast && policy.attempts && !signal.aborted) this.#lastErrors.set(id, error);
         if (!isLast) pauseMs = await pauseAfter(row, policy, failures, error);
         if (!signal.aborted) this.memory.forgetFailure(id);
         if (isLast || signal.aborted) throw error;

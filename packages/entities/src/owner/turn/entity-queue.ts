@@ -4,7 +4,6 @@ import { describeError } from '@synod/statechart/internal';
 import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests/requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { isParkedAsUnfit, wakeTimeOf } from '../../row/state.ts';
-import { lostChangeError } from '../../shared/errors.ts';
 import { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost, RowLocation } from '../context.ts';
 import type { Driver, Remains } from '../driver/driver.ts';
@@ -178,13 +177,7 @@ export class EntityQueue {
     this.#host.closed(this, failure);
     const final = isSynodError(failure) && !isTransient(failure) && { error: failure };
     const retry = failure ? { retry: describeError(failure) } : MOVING;
-    for (const work of this.#turns.takeAll()) {
-      const { request, hasBegun } = work;
-      // A retry would find the request applied, and succeed without the change. A message has no caller to tell.
-      if (hasBegun && request && !request.operation.sender && this.#entity.machine.owesChangeOf(request))
-        work.settle({ error: lostChangeError(this.row.label) });
-      else work.settle(final || { ...retry, definite: !hasBegun });
-    }
+    for (const work of this.#turns.takeAll()) work.settle(final || { ...retry, definite: !work.hasBegun });
     for (const resolve of this.#onUnloaded ?? []) resolve();
   }
 
