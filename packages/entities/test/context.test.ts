@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 import { runInNewContext } from 'node:vm';
+import { asAssign } from '@synod/protocol';
 import { createMemoryStorage, createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
@@ -8,7 +9,6 @@ import {
   assign,
   createActor,
   createMachine,
-  emit,
   enqueueActions,
   fromTransition,
   raise,
@@ -172,89 +172,34 @@ describe.each([
       ['a Set', new Set(), ({ notes }) => Object(notes).add(1), { notes: new Set([1]) }],
       ['a Date', new Date(0), ({ notes }) => Object(notes).setTime(1), { notes: new Date(1) }],
       ['bytes', new Uint8Array(1), ({ notes }) => Object(notes).fill(1), { notes: Uint8Array.of(1) }],
-    ])('of %s is stored before the answer, and undone with its step', async (_, notes, change, changed) => {
-      const join = ({ context }: Args) => void change(context);
-      const fail = () => expect.unreachable('refused');
-      const room = await roomOf({
-        context: { notes },
-        on: { JOIN: { actions: join }, FAIL: { actions: [join, fail] } },
-      });
-      await expect(room.send({ type: 'FAIL' })).rejects.toThrow('refused');
-      expect(await room.send({ type: 'OTHER' })).toEqual({ notes });
-      expect(await room.send(JOIN)).toEqual(changed);
-      expect(await room.reload()).toEqual(changed);
-    });
+    ])(
+      'of %s is refused in an action, stored by an assign, and undone with its step',
+      async (_, notes, change, changed) => {
+        const act = ({ context }: Args) => void change(context);
+        const join = asAssign(act);
+        const fail = () => expect.unreachable('refused');
+        const room = await roomOf({
+          context: { notes },
+          on: { JOIN: { actions: join }, ACT: { actions: act }, FAIL: { actions: [join, fail] } },
+        });
+        await expect(room.send({ type: 'FAIL' })).rejects.toThrow('refused');
+        await expect(room.send({ type: 'ACT' })).rejects.toThrow('changes the context field "notes" in place');
+        expect(await room.send({ type: 'OTHER' })).toEqual({ notes });
+        expect(await room.send(JOIN)).toEqual(changed);
+        expect(await room.reload()).toEqual(changed);
+      },
+    );
 
     it.each([
       ['a guard that refuses', { guard: (args: Args) => !!push(args), actions: () => {} }],
       ['enqueueActions', { actions: enqueueActions((args) => push(args as never)) }],
-      ['an action after an assign', { actions: [assign({ other: 1 }), push] }],
-      ['an action before a timer starts', { actions: push, target: '.waiting' }],
+      ['an assign after an assign', { actions: [assign({ other: 1 }), asAssign(push)] }],
+      ['an assign before a timer starts', { actions: asAssign(push), target: '.waiting' }],
     ])('by %s is stored each time', async (_, transition) => {
       const states = { idle: {}, waiting: { after: { 1000: 'idle' } } };
       const room = await roomOf({ initial: 'idle', states, on: { JOIN: transition } });
       for (let count = 0; count < 25; count++) await room.send(JOIN);
       expect((await room.reload()).notes).toHaveLength(25);
-    });
-
-    const count = ({ context }: { context: Args['context'] }) => context.notes.length;
-
-    it.each([
-      ['an assign', { on: { JOIN: { actions: ['join', assign({ count })] } } }],
-      ['an eventless guard', { on: { JOIN: { actions: 'join' } }, always: { guard: count, actions: () => {} } }],
-      [
-        'a raised event',
-        { on: { JOIN: { actions: [raise({ type: 'NEXT' }), 'join'] }, NEXT: { guard: count, actions: [] } } },
-      ],
-      [
-        'an emitted value',
-        { on: { JOIN: { actions: ['join', emit((args) => ({ type: 'N', n: count(args as never) }))] } } },
-      ],
-      ['parameters', { on: { JOIN: { actions: ['join', { type: 'mail', params: count }] } } }],
-      ['an input', { on: { JOIN: { actions: ['join', spawnChild('child', { input: count })] } } }],
-    ])('by an action fails the call if %s has missed it', async (_, config) => {
-      const room = await roomOf(config, { actions: { join: push, mail() {} }, actors: { child: createMachine({}) } });
-      await expect(room.send(JOIN)).rejects.toThrow(/action "join" .* changes the context field "notes" in place/);
-      expect(await room.send({ type: 'OTHER' })).toEqual({ notes: [] });
-      expect(await room.reload()).toEqual({ notes: [] });
-    });
-
-    type Counts = { context: { notes: number[]; a: number; b: number } };
-    const bump = ({ context }: Counts) => void context.a++;
-    const sort = ({ context }: Counts) => void context.notes.sort();
-    const copyB = ({ context }: Counts) => context.b;
-    const copyA = ({ context }: Counts) => void Object.assign(context, { b: context.a });
-
-    it.each<[string, unknown[]]>([
-      ['an assign of another field', [sort, assign({ b: (args) => copyB(args as never) + 1 })]],
-      ['an assign that replaces the field', [sort, bump, assign({ notes: [], a: 0 })]],
-      ['an assign and an action that reads the field', [bump, assign({ notes: [] }), copyA, bump]],
-      ['an input from another field', [sort, spawnChild('child', { input: copyB })]],
-      [
-        'parameters',
-        [
-          { type: 'sort', params: 1 },
-          { type: 'bump', params: copyB },
-        ],
-      ],
-      ['enqueueActions', [bump, enqueueActions(({ enqueue }) => enqueue.assign({ b: 7 }))]],
-    ])('by an action is stored as under XState if %s follows', async (_, actions) => {
-      const config = { context: () => ({ notes: [2, 1], a: 0, b: 0 }), on: { JOIN: { actions } } };
-      const implementations = { actions: { sort, bump }, actors: { child: createMachine({}) } };
-      const plain = createActor(chart(config, implementations)).start();
-      plain.send(JOIN);
-      const room = await roomOf(config, implementations);
-      expect(await room.send(JOIN)).toEqual(plain.getSnapshot().context);
-      expect(await room.reload()).toEqual(plain.getSnapshot().context);
-    });
-
-    it.each<[string, unknown[]]>([
-      ['replaced', [bump, assign({ b: 1 }), assign({ b: ({ context }) => context.a })]],
-      ['added', [({ context }: Counts) => Object.assign(context, { c: 1 }), assign({ b: ({ context }) => context.c })]],
-    ])('by an action fails the call if an assign reads the field that it has %s', async (_, actions) => {
-      const room = await roomOf({ context: { a: 0, b: 0 }, on: { JOIN: { actions } } });
-      await expect(room.send(JOIN)).rejects.toThrow('in place');
-      expect(await room.reload()).toEqual({ a: 0, b: 0 });
     });
 
     it('by a later assign is hidden from an earlier action', async () => {
@@ -266,14 +211,14 @@ describe.each([
       expect(seen).toEqual([{ notes: [] }, { notes: ['ann'] }, { notes: [] }]);
     });
 
-    it('after an await is reported, and stored with the next step', async () => {
+    it('after an await is reported, and not stored', async () => {
       const host = await startHost();
       const join = async (args: Args) => push(await Promise.resolve(args));
       const room = await open(host, chart({ on: { JOIN: { actions: 'join' } } }, { actions: { join } }), 'ann');
       await room.send(JOIN);
-      await vi.waitFor(() => expect(host.texts()).toEqual([expect.stringMatching(/"notes" .* async action "join"/)]));
+      await vi.waitFor(() => expect(host.texts()).toEqual([expect.stringMatching(/async action "join" .* "notes"/)]));
       await room.send({ type: 'OTHER' });
-      expect(await room.reload()).toEqual({ notes: ['ann'] });
+      expect(await room.reload()).toEqual({ notes: [] });
     });
 
     it('is not reported for an action that only reads', async () => {
@@ -306,9 +251,9 @@ describe.each([
       expect([empty, shared.list]).toEqual([[], []]);
     });
 
-    it('is copied if an action puts it in place', async () => {
+    it('is copied if an assign puts it in place', async () => {
       const clear = ({ context }: Args) => void Object.assign(context, { notes: empty });
-      const room = await roomOf({ on: { JOIN: { actions: [clear, push] } } });
+      const room = await roomOf({ on: { JOIN: { actions: [clear, push].map((each) => asAssign(each)) } } });
       expect([await room.send(JOIN), empty]).toEqual([{ notes: ['ann'] }, []]);
     });
 

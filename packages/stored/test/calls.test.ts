@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { asAssign } from '@synod/protocol';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
 import { type StoredChange, type StoredMachineOptions, storedMachine } from '../src/index.ts';
@@ -147,7 +148,7 @@ describe('the calls of one process, with a storedMachine for each', () => {
   it('store all their changes in place', async () => {
     const table = new Table();
     const counter = () =>
-      createMachine({ context: { count: 0 }, on: { ADD: { actions: ({ context }) => void context.count++ } } });
+      createMachine({ context: { count: 0 }, on: { ADD: { actions: asAssign(({ context }) => context.count++) } } });
     await open(table, counter()).create('1');
     await Promise.all(Array.from({ length: 40 }, () => open(table, counter()).send('1', { type: 'ADD' })));
     expect(table.snapshotOf('1').context.count).toBe(40);

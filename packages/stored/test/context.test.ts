@@ -1,6 +1,7 @@
 import { runInNewContext } from 'node:vm';
-import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise, raise } from 'xstate';
+import { asAssign } from '@synod/protocol';
+import { describe, expect, it, vi } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, enqueueActions, fromPromise, raise } from 'xstate';
 import { Table } from './rows.ts';
 
 type Args = { context: { notes: unknown[] }; event: { type: string; text?: unknown } };
@@ -55,10 +56,12 @@ it.each<[string, unknown, (value: never) => unknown, unknown]>([
 it.each([
   ['Set', new Set(['a', 'b']), (set: Set<string>) => set.delete('a') && set.add('a')],
   ['Map', new Map(Object.entries({ a: 1, b: 2 })), (map: Map<string, number>) => map.delete('a') && map.set('a', 1)],
-])('stores the order that an action gives to a %s in place', async (_, notes, use) => {
+])('stores the order that an assign gives to a %s in place, and refuses that of an action', async (_, notes, use) => {
   const actions = ({ context }: Args) => void use(context.notes as never);
-  const rooms = new Table().open(chart({ context: { notes }, on: { USE: { actions } } }));
+  const on = { ACT: { actions }, USE: { actions: asAssign(actions) } };
+  const rooms = new Table().open(chart({ context: { notes }, on }));
   await rooms.create('ann');
+  await expect(rooms.send('ann', { type: 'ACT' })).rejects.toMatchObject({ code: 'CONTEXT_MUTATED' });
   await rooms.send('ann', { type: 'USE' });
   expect([...Object((await rooms.get('ann'))?.snapshot.context).notes.keys()]).toEqual(['b', 'a']);
 });
@@ -73,106 +76,68 @@ it('shows an action the context of its own place in the step', async () => {
   expect(shipped).toEqual([['tea'], []]);
 });
 
-describe('a change of the context in place', () => {
+describe('a change of the context by an action', () => {
   const JOIN = { type: 'JOIN', text: 'ann' };
-  const count = assign(({ context }) => ({ count: context.notes.length }));
-  const later = async (args: Args) => push(await new Promise((resolve) => setImmediate(resolve, args)));
-  const promising = (src: (args: Args) => unknown) => ({
-    initial: 'idle',
-    states: {
-      idle: { on: { JOIN: 'joining' } },
-      joining: {
-        invoke: {
-          src: fromPromise(async ({ input }) => src(input as Args)),
-          input: ({ context, event }: Args) => ({ context, event }),
-          onDone: [{ guard: ({ context }: Args) => context.notes.length > 0, target: 'idle' }, { target: 'missed' }],
-        },
-      },
-      missed: {},
-    },
-  });
+  const REFUSED = { code: 'CONTEXT_MUTATED', definite: false };
 
-  async function room(config: object, options: Parameters<Table['open']>[1] = {}) {
+  async function room(config: object) {
     const table = new Table();
-    const rooms = table.open(chart(config), options);
+    const rooms = table.open(chart(config));
     await rooms.create('1');
     return { table, rooms, notes: () => table.snapshotOf('1').context.notes };
   }
 
-  it.each([
-    ['an action', { on: { JOIN: { actions: push } } }],
-    ['an async action', { on: { JOIN: { actions: later } } }],
-    ['a guard that refuses', { on: { JOIN: { guard: push, actions: () => {} } } }],
-    ['a promise', promising(push)],
-    ['a promise that has waited', promising(later)],
-  ])('by %s is stored before the answer', async (_, config) => {
-    const { table, rooms, notes } = await room(config);
-    for (const expected of [['ann'], ['ann', 'ann']]) {
-      expect((await rooms.send('1', JOIN)).snapshot.context.notes).toEqual(expected);
-      expect(notes()).toEqual(expected);
-    }
-    expect(table.errors).toEqual([]);
+  it('fails the call, and each repeat of its key', async () => {
+    const { table, rooms, notes } = await room({ on: { JOIN: { actions: push } } });
+    for (const _ of [1, 2]) await expect(rooms.send('1', JOIN, { key: 'k' })).rejects.toMatchObject(REFUSED);
+    expect([notes(), table.errors]).toEqual([[], []]);
   });
 
-  it('is stored before the next call of the process', async () => {
-    const { rooms, notes } = await room({ on: { JOIN: { actions: push } } });
-    await Promise.all([1, 2, 3].map((text) => rooms.send('1', { type: 'JOIN', text })));
-    expect(notes()).toEqual([1, 2, 3]);
-  });
-
-  it('by the action of an overdue timer is stored before the event', async () => {
-    const { table, rooms } = await room({ after: { 5: { actions: push } }, on: { COUNT: { actions: count } } });
-    table.now += 5;
-    expect((await rooms.send('1', { type: 'COUNT' })).snapshot.context.count).toBe(1);
-  });
-
-  it("by a child's action is stored in that child", async () => {
+  it('fails create, if it is the action of a child', async () => {
     const child = chart({ entry: ({ context }: Args) => void context.notes.push('child') });
-    const { table } = await room({ invoke: { id: 'child', src: child } });
-    expect(table.snapshotOf('1').children.child.snapshot.context.notes).toEqual(['child']);
+    await expect(room({ invoke: { id: 'child', src: child } })).rejects.toMatchObject(REFUSED);
   });
 
-  it.each([
-    ['another field', 'other', ['ann']],
-    ['the same field', 'notes', ['bob']],
-  ])('meets a step that has changed %s', async (_, field, expected) => {
-    const { table, rooms, notes } = await room({
-      on: { JOIN: { actions: later }, SET: { actions: assign({ [field]: ['bob'] }) } },
-    });
-    const [joined] = await Promise.all([rooms.send('1', JOIN), rooms.send('1', { type: 'SET' })]);
-    expect(joined.snapshot.context.notes).toEqual(expected);
-    expect(table.codes).toEqual(field === 'notes' ? ['CONTEXT_MUTATED'] : []);
-    expect(notes()).toEqual(expected);
+  it('goes to onError, if it is the action of an overdue timer', async () => {
+    const { table, rooms, notes } = await room({ after: { 5: { actions: push } }, on: { OTHER: { actions() {} } } });
+    table.now += 5;
+    expect((await rooms.send('1', { type: 'OTHER' })).outcome.taken).toBe(true);
+    expect([notes(), table.codes]).toEqual([[], ['CONTEXT_MUTATED']]);
   });
 
-  it.each([
-    ['the rest of the step has missed it', [push, count]],
-    ['it cannot be stored', ({ context }: Args) => void context.notes.push(() => {})],
-  ])('fails the call, and each repeat of its key, if %s', async (_, actions) => {
-    const { rooms, notes } = await room({ on: { JOIN: { actions } } });
-    const refused = { code: 'CONTEXT_MUTATED', definite: false };
-    for (const _ of [1, 2]) await expect(rooms.send('1', JOIN, { key: 'k' })).rejects.toMatchObject(refused);
-    expect(notes()).toEqual([]);
-  });
-
-  it('by a deferred action is stored after the answer, or reported', async () => {
+  it('rejects the deferred effects of each overlapping call, and goes to onError', async () => {
     const { table, rooms, notes } = await room({ on: { JOIN: { actions: push } } });
     const deferred: (() => Promise<void>)[] = [];
     for (const _ of [1, 2]) await rooms.send('1', JOIN, { defer: (effects) => deferred.push(effects) });
-    for (const effects of deferred) await effects();
-    expect(notes()).toEqual(['ann']);
-    expect(table.codes).toEqual(['CONTEXT_MUTATED']);
+    for (const effects of deferred) await expect(effects()).rejects.toMatchObject(REFUSED);
+    await rooms.send('1', JOIN, { defer: (effects) => void effects() });
+    await vi.waitFor(() => expect(table.codes).toEqual(Array(3).fill('CONTEXT_MUTATED')));
+    expect(notes()).toEqual([]);
   });
+});
 
-  it('by a repeated call of a promise is reported, because its input is a copy', async () => {
-    const { table, rooms } = await room(promising(push));
-    await rooms.send('1', JOIN, { defer() {} });
-    table.now += 61_000;
-    await rooms.wake('1');
-    expect(table.errors).toMatchObject([
-      { code: 'CONTEXT_MUTATED', message: expect.stringContaining('repeated call') },
-    ]);
+it('reports a change of the input by a repeated call of a promise', async () => {
+  const table = new Table();
+  const src = fromPromise(async ({ input }) => push(input as Args));
+  const rooms = table.open(chart({ invoke: { src, input: ({ context }: Args) => ({ context, event: {} }) } }));
+  await rooms.create('1', undefined, { defer() {} });
+  table.now += 61_000;
+  expect((await rooms.wake('1')).snapshot.context.notes).toEqual([]);
+  expect(table.codes).toEqual(['CONTEXT_MUTATED']);
+});
+
+it('copies a list once for all actions of a step', async () => {
+  const contexts = new Set<unknown>();
+  const notify = ({ context }: Args) => contexts.add(context.notes);
+  const actions = enqueueActions(({ context, enqueue }) => {
+    for (const _ of context.notes) enqueue(notify as never);
+    enqueue.assign({ isSent: true });
+    enqueue(notify as never);
   });
+  const rooms = new Table().open(chart({ context: { notes: [{}, {}, {}] }, on: { GO: { actions } } }));
+  await rooms.create('1');
+  await rooms.send('1', { type: 'GO' });
+  expect([...contexts]).toEqual([[{}, {}, {}]]);
 });
 
 it('fails the call if an action returns an action', async () => {

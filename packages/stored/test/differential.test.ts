@@ -179,7 +179,6 @@ const newCoverage = () => ({
   actions: 0,
   // The lines of the log that begin with these words.
   call: 0,
-  changes: 0,
   snapshot: 0,
   answer: 0,
   refusedChanges: 0,
@@ -236,7 +235,7 @@ async function compare(machineOf: Generate, seed: number, covered: ReturnType<ty
     covered.steps++;
     covered.refusals += Number(isRefused);
     covered.actions += actions.length;
-    for (const kind of ['call', 'changes', 'snapshot', 'answer'] as const)
+    for (const kind of ['call', 'snapshot', 'answer'] as const)
       covered[kind] += actions.filter((line) => line.startsWith(`${kind} `)).length;
     covered.emitted += outcome.emitted.length;
     covered.results += Number('settle' in step && settled !== '');

@@ -1,3 +1,4 @@
+import { asAssign } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createActor, createMachine, raise } from 'xstate';
 import { START, Table } from './rows.ts';
@@ -8,7 +9,7 @@ type Item = { id: number; name?: string };
 type Context = { items: Item[]; selected: Item | null; seen?: Item | null };
 
 const inPlace = (change: (context: Context) => unknown) => ({
-  actions: ({ context }: { context: Context }) => void change(context),
+  actions: asAssign(({ context }) => change(context as Context)) as never,
 });
 
 const list: AnyStateMachine = createMachine({
@@ -72,18 +73,6 @@ it('keeps an object that a delayed event shares with the context', async () => {
   const { table, load } = await listAfter('REMOVE_LATER');
   table.now += 5;
   expect((await load()).items).toEqual([{ id: 2, name: 'tea' }]);
-});
-
-it('keeps the sharing of a step that comes before the save of a change in place', async () => {
-  const { table, load } = await listAfter('SELECT');
-  const lists = table.open(list);
-  const deferred: (() => Promise<void>)[] = [];
-  await lists.send('1', { type: 'REVERSE' }, { defer: (effects) => deferred.push(effects) });
-  await lists.send('1', { type: 'SEE' });
-  for (const effects of deferred) await effects();
-  const { items, selected, seen } = await load();
-  expect([items.map(({ id }) => id), selected?.id]).toEqual([[2, 1], 1]);
-  expect(seen).toBe(selected);
 });
 
 it.each([

@@ -152,14 +152,49 @@ it('finished children stay, as under XState', async () => {
 });
 
 describe('actions', () => {
-  it('are awaited, and their errors go to onError', async () => {
+  it('are awaited, and the errors of async ones go to onError', async () => {
     const ended = vi.fn();
     const slow = () => new Promise((resolve) => setTimeout(resolve, 5)).then(ended);
-    const actions = [() => JSON.parse('{'), () => Promise.reject(new Error('no mail')), slow];
+    const actions = [() => Promise.reject(new Error('no mail')), slow];
     const { table, stored } = await created(createMachine({ on: { GO: { actions } } }));
     await stored.send('1', { type: 'GO' });
     expect(ended).toHaveBeenCalledTimes(1);
-    expect(table.errors).toEqual([expect.any(SyntaxError), new Error('no mail')]);
+    expect(table.errors).toEqual([new Error('no mail')]);
+  });
+
+  describe('that throw', () => {
+    async function paying() {
+      const charge = vi.fn(async () => {});
+      const states = {
+        cart: { on: { PAY: { target: 'paying', actions: () => JSON.parse('{') } } },
+        paying: { invoke: { id: 'charge', src: fromPromise(charge), onDone: 'paid' } },
+        paid: {},
+      };
+      return { charge, ...(await created(createMachine({ initial: 'cart', states }))) };
+    }
+
+    const FAILED = { code: 'ACTION_FAILED', definite: false, cause: expect.any(SyntaxError) };
+
+    it.each([undefined, 'refused', 'lost'] as const)('leave their promises to retry (a save %s)', async (fault) => {
+      const { table, stored, charge } = await paying();
+      let faults = 2;
+      table.fault = ({ error }) => (error && faults-- > 0 ? fault : undefined);
+      await expect(stored.send('1', { type: 'PAY' })).rejects.toMatchObject(FAILED);
+      expect(table.changes.at(-1)).toMatchObject({ wakeAt: null, error: expect.stringContaining('promise "charge"') });
+      table.now += 86_400_000;
+      await stored.wake('1');
+      expect(charge).not.toHaveBeenCalled();
+      expect(await stored.retry('1')).toMatchObject({ error: null, snapshot: { value: 'paid' } });
+      expect(charge).toHaveBeenCalledOnce();
+    });
+
+    it('leave their promises to retry after a transaction', async () => {
+      const { table, stored, charge } = await paying();
+      const deferred: (() => Promise<void>)[] = [];
+      await stored.send('1', { type: 'PAY' }, { rows: table, defer: (effects) => deferred.push(effects) });
+      await expect(deferred[0]?.()).rejects.toMatchObject(FAILED);
+      expect([table.wakesIn('1'), charge.mock.calls]).toEqual([null, []]);
+    });
   });
 
   it('send their events as further steps, in order, and each once', async () => {

@@ -258,5 +258,6 @@ function endCall({ world, id, call: { request } }: Acting, answer: Call['answer'
   const process = world.processes[id];
   process.call = null;
   if (answer === 'done' && request.kind === 'event') world.seen.acknowledged.push(request.name);
-  if (answer === 'failed' && (request.kind === 'create' || 'key' in request)) process.requests.unshift(request);
+  if (answer === 'failed' && (request.kind === 'create' || request.kind === 'retry' || 'key' in request))
+    process.requests.unshift(request);
 }
