@@ -111,7 +111,7 @@ export abstract class Cell {
     return this.mailbox.refusesApp;
   }
 
-  /** Whether the actor refuses an event on which its machine throws, and is parked if it keeps failing. */
+  /** Whether the actor refuses an event on which its machine throws. Otherwise its supervisor decides. */
   protected get containsFailures(): boolean {
     return !this.isProtocol && this.#supervision === undefined;
   }
@@ -280,8 +280,8 @@ export abstract class Cell {
     if (entry) this.reject(entry, actorCrashedError(address, error));
     host.tracer.record({ type: 'crash', actor: address, reason: describeError(error) });
     if (host.takesSnapshots && this.phase === 'running') this.#keepCopy();
-    // An actor with a lease can move to another node, so its failures end this one only if the app has set a limit.
-    const parks = this.containsFailures || (!!this.hasExpired && this.#supervision?.maxRestarts === undefined);
+    // Without the app's own limit, only a protocol ends its node, unless its lease can move to another one.
+    const parks = (!this.isProtocol || !!this.hasExpired) && this.#supervision?.maxRestarts === undefined;
     this.supervisor ??= new Supervisor(this.#supervision ?? {}, host.random, parks);
     const asksForRestarts = (this.#supervision?.onFailure ?? this.#supervision?.maxRestarts) !== undefined;
     const verdict = this.supervisor.decide(cause, host.clock.now(), halts || (wouldRepeat && !asksForRestarts));

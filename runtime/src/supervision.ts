@@ -13,7 +13,7 @@ export type Directive =
 
 /**
  * Options for the supervision of an actor.
- * Without them, an app's machine refuses events on which it throws, and is parked if it keeps failing.
+ * Without them, an app's machine refuses an event on which it throws. With them, that is a failure like any other.
  */
 export interface Supervision {
   /** What to do after a failure, or a function that decides from the error. Default `restart`. */
@@ -24,7 +24,8 @@ export interface Supervision {
   readonly maxDelayMs?: number;
   /**
    * Maximum number of restarts within `withinMs`. The next failure is escalated.
-   * Restarts because of a full or failing disk do not count: another actor could not write either. Default 10.
+   * Restarts because of a full or failing disk do not count: another actor could not write either.
+   * Without this option, the limit is 10, and an app's machine is parked instead.
    */
   readonly maxRestarts?: number;
   /** The window for `maxRestarts`, in milliseconds. Default 60,000. */
@@ -54,12 +55,11 @@ export class Supervisor {
     this.#parks = parks;
     this.#random = random;
     this.#options = {
-      onFailure: 'restart',
-      minDelayMs: 100,
-      maxDelayMs: 10_000,
-      maxRestarts: 10,
-      withinMs: 60_000,
-      ...options,
+      onFailure: options.onFailure ?? 'restart',
+      minDelayMs: options.minDelayMs ?? 100,
+      maxDelayMs: options.maxDelayMs ?? 10_000,
+      maxRestarts: options.maxRestarts ?? 10,
+      withinMs: options.withinMs ?? 60_000,
     };
   }
 

@@ -1,8 +1,9 @@
 import { address, type Message, SynodError } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
 import { createVirtualClock, type Supervision } from '../src/index.ts';
 import { Supervisor } from '../src/supervision.ts';
-import { counter, ofType, traced } from './support.ts';
+import { counter, crashable, ofType, throws, traced } from './support.ts';
 
 const add = (amount: number): Message => ({ type: 'Add', amount }) as Message;
 const bad = add(13);
@@ -46,6 +47,34 @@ describe('restart', () => {
     }
     expect(await system.closed).toMatchObject({ message: '13 is refused' });
     expect(ofType(trace, 'crash').at(-1)).toMatchObject({ reason: 'escalated: 13 is refused' });
+  });
+});
+
+describe("an app's actor that keeps failing", () => {
+  async function failing(supervision: object) {
+    const { system, clock } = await crashable();
+    let hasClosed = false;
+    void system.closed.then(() => {
+      hasClosed = true;
+    });
+    await system.spawn('room', createMachine({ after: { 10: { actions: assign(throws) } } }), { supervision });
+    await clock.advance(300_000);
+    return { hasClosed, parked: system.parked.map(({ name }) => name) };
+  }
+
+  it.each([
+    {},
+    { minDelayMs: 50 },
+    { withinMs: 1 },
+    { onFailure: 'restart' },
+    { onFailure: () => 'restart' },
+    { onFailure: undefined, maxRestarts: undefined },
+  ])('is parked under %o', async (supervision) => {
+    expect(await failing(supervision)).toEqual({ hasClosed: false, parked: ['room'] });
+  });
+
+  it.each([{ maxRestarts: 3 }, { onFailure: 'escalate' }])('stops its node under %o', async (supervision) => {
+    expect(await failing(supervision)).toEqual({ hasClosed: true, parked: [] });
   });
 });
 
