@@ -140,7 +140,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const event = this.keeper && !isCopy ? shallowCopyOf(given) : given;
     return this.transact((step) => {
       this.keeper?.handles(event);
-      if (this.keeper && !path) step.outsideEvent = event;
+      if (!path) step.outsideEvent = event;
       if (target) this.onRelay({ source: undefined, target, event });
     });
   }

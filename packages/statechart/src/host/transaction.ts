@@ -44,7 +44,7 @@ export class StepTransaction {
   readonly triggers: StepTrigger[] = [];
   /** The event that is being handled. */
   trigger: StepTrigger | undefined;
-  /** The event that a stored machine has got from outside. */
+  /** The event that the root actor has got from outside. */
   outsideEvent: EventObject | undefined;
   readonly effects: DeferredEffect[] = [];
   /** The actors that this step stops. With deferred effects, some of them still run. */
