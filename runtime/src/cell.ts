@@ -2,6 +2,7 @@ import { type Address, actorOf, assert, type Message, type Protocol, type SynodE
 import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
+import type { ArgumentSchemas } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';
 import { isAskName } from './asks.ts';
@@ -47,6 +48,8 @@ export abstract class Cell {
 
   protected readonly host: CellHost;
   protected readonly writer: StepWriter;
+  /** Those of an app's machine. A protocol declares its messages instead. */
+  protected readonly schemas: ArgumentSchemas | undefined;
   protected phase: CellPhase = 'starting';
   protected recovered = false;
   /** While true, the actor takes nothing from its mailbox. */
@@ -247,6 +250,20 @@ export abstract class Cell {
   protected conclude(step: CellStep): void {
     this.writer.write(step);
     if (!step.isActive) void this.stopNow();
+  }
+
+  /** Returns the entry with the output of its message's schema. If the message does not fit, it is refused. */
+  protected parsed(entry: ArrivedMessage): ArrivedMessage | undefined {
+    try {
+      return this.schemas ? { ...entry, message: this.schemas.parseEvent(this.address, entry.message) } : entry;
+    } catch (error) {
+      return void this.refuse(entry.message.type, error, entry, false)();
+    }
+  }
+
+  /** Returns the output of the input's schema. @throws SynodError `MESSAGE_INVALID`. */
+  protected parsedInput(input: unknown): unknown {
+    return this.schemas ? this.schemas.parseInput(this.address, input) : input;
   }
 
   /** Refuses an event on which the machine threw. The result notifies the caller, or else logs a warning. */

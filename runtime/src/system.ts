@@ -117,7 +117,7 @@ export interface System {
    * Starts or restores an actor. With `persist`, it resolves when the actor is stored.
    * A protocol's input also has the fields of `HostInput`.
    * @throws SynodError `NAME_INVALID`, `NAME_TAKEN`, `SNAPSHOT_MISMATCH`, `MIGRATION_INVALID`, `ACTOR_HALTED`,
-   * `SYSTEM_STOPPED`, or an error of storage or machine.
+   * `SYSTEM_STOPPED`, `MESSAGE_INVALID` if the input does not fit its schema, or an error of storage or machine.
    */
   // This overload is last, because the compiler reports errors against the last overload.
   spawn<TMachine extends AnyStateMachine, TName extends string = never>(

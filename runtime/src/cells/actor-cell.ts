@@ -5,7 +5,6 @@ import { type ActorPlace, describeError, withCaller } from '@synod/statechart/in
 import {
   type ActorHost,
   type ActorRecord,
-  ArgumentSchemas,
   type DroppedFields,
   HostedActor,
   type HostedTimer,
@@ -17,6 +16,7 @@ import {
   type StepTransaction,
   type Successor,
   saveActor,
+  schemasOf,
   warnOfAdditions,
   warnOfRestore,
 } from '@synod/statechart/internal/host';
@@ -35,14 +35,12 @@ import { validateEvent } from './validate-event.ts';
 
 const MANY_FINISHED = 200;
 
-/** The refusal of an event that nobody waits for is logged. */
-const SCHEMA_REPORTING = { code: 'MESSAGE_INVALID', hidesValues: true };
-
 /** Runs any machine as XState's own actor, and feeds it messages, timers and the events of its effects. */
 export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
   abstract readonly defersEffects: boolean;
   place: ActorPlace | undefined;
+  protected override readonly schemas = schemasOf(this.protocol.machine);
   protected live: HostedActor | undefined;
   protected trace: ActorTrace | undefined;
   /** The step whose effects wait for the disk. */
@@ -50,8 +48,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected readonly name = actorOf(this.address);
   readonly #options: CellOptions;
   readonly #policy: SavePolicy;
-  /** Set for a persisted actor. An entity's driver applies the schemas itself. */
-  readonly #schemas: ArgumentSchemas | undefined;
   #isAudited = true;
   /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
   #queued = 0;
@@ -60,7 +56,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
     super(host, address, bareProtocol(machine), options.persist === true, options);
     this.#options = options;
     this.#policy = SavePolicy.of(host, machine);
-    this.#schemas = options.persist ? ArgumentSchemas.of(machine, SCHEMA_REPORTING) : undefined;
   }
 
   /** XState's system of the machine, while it runs. */
@@ -225,12 +220,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const by = receipt?.by;
     const refusal = receipt?.refusal?.();
     if (refusal) return receipt?.reject(refusal);
-    let { message } = entry;
-    try {
-      if (this.#schemas) message = this.#schemas.parseEvent(this.address, message);
-    } catch (error) {
-      return this.refuse(entry.message.type, error, entry, false)();
-    }
+    const message = this.parsed(entry)?.message;
+    if (!message) return;
     const received = withSender(message, receipt?.from ?? entry.from, this.host.clock.now());
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
@@ -282,7 +273,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   }
 
   #create(): () => StepTransaction {
-    const input = this.#schemas ? this.#schemas.parseInput(this.address, this.#options.input) : this.#options.input;
+    const input = this.parsedInput(this.#options.input);
     this.live = new HostedActor(this.protocol.machine, this.name, { input }, this);
     return () => (this.live as HostedActor).start();
   }

@@ -245,6 +245,16 @@ export class DrivenCell extends ActorCell {
     return this.#driver.runPromise?.(driven, this.dueTimers.bind(this), this.recovered) ?? super.runPromise(start);
   }
 
+  /** The driver has applied the schemas to the input and to its own events, but not to the messages of actors. */
+  protected override parsed(entry: ArrivedMessage): ArrivedMessage | undefined {
+    const receipt = entry.receipt as JournalReceipt | undefined;
+    return receipt && !receipt.from ? entry : super.parsed(entry);
+  }
+
+  protected override parsedInput(input: unknown): unknown {
+    return input;
+  }
+
   protected override restored(result: RestoreResult): void {
     const promiseAt: RestoredPromises = (path) => [result.actorAt(path)].find((actor) => actor && isPromise(actor));
     this.#driver.restored?.(promiseAt, result.contexts?.kept, result.migrationsAt);

@@ -3,7 +3,7 @@ import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
 import { setDueTime, withReceipt } from '@synod/statechart/internal';
-import { withWallClock } from '@synod/statechart/internal/host';
+import { schemasOf, withWallClock } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { wallClockOf, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
@@ -16,6 +16,7 @@ import { validateEvent } from './validate-event.ts';
 /** Runs an app's machine with the compiled engine. */
 export class MachineCell extends ProtocolCell {
   override readonly isProtocol = false;
+  protected override readonly schemas = schemasOf(this.protocol.machine);
   /** The id in the chart of each running timer, by its unique key. */
   readonly #ids = new Map<string, string>();
   /**
@@ -40,7 +41,8 @@ export class MachineCell extends ProtocolCell {
   }
 
   protected override begin(): void {
-    this.beginWith({ ...this.input }, this.stepper.start(this.input as Record<string, unknown>));
+    const input = this.parsedInput(this.input) as CellOptions['input'];
+    this.beginWith({ ...input }, this.stepper.start(input));
   }
 
   protected override arm(timer: TimerEffect): void {
@@ -59,7 +61,8 @@ export class MachineCell extends ProtocolCell {
 
   protected override take(entry: MailboxEntry): void {
     if (entry.kind === 'timer') this.#forget(entry.id);
-    super.take(entry);
+    const parsed = entry.kind === 'timer' ? entry : this.parsed(entry);
+    if (parsed) super.take(parsed);
   }
 
   protected override copy(): RecordedActor {

@@ -7,7 +7,8 @@ import { handlesEvent } from './fit-names.ts';
 
 const known = new WeakMap<AnyStateMachine, ArgumentSchemas | undefined>();
 
-function schemasOf(machine: AnyStateMachine): ArgumentSchemas | undefined {
+/** The schemas of a machine for its messages, whose refusal may be logged. @throws SynodError `OPTION_UNKNOWN`. */
+export function schemasOf(machine: AnyStateMachine): ArgumentSchemas | undefined {
   if (!known.has(machine))
     known.set(machine, ArgumentSchemas.of(machine, { code: 'MESSAGE_INVALID', hidesValues: true }));
   return known.get(machine);

@@ -6,6 +6,7 @@ export { actionsAndInvokesOf } from '../supported.ts';
 export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
 export { chartShapeOf, checkShape, childMachinesOf, shapeCommand } from './check-shape.ts';
+export { schemasOf } from './child-schemas.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { withDefaults, without as withoutPaths } from './context-parts.ts';
