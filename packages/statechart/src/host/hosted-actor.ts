@@ -383,6 +383,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const actor = event.actorRef as unknown as InternalActor;
     if (event.type === '@xstate.microstep' && step?.trigger?.target === actor)
       step.trigger.selected ??= event._transitions;
+    if (event.type === '@xstate.microstep' && step && event._transitions[0]?.eventType === '') step.hasEventless = true;
     if (event.type === '@xstate.actor') this.#adopt(actor);
     else if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
       assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);

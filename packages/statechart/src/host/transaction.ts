@@ -61,6 +61,8 @@ export class StepTransaction {
   hasSkipped = false;
   /** Whether a deferred promise, callback or observable has started. */
   hasStarted = false;
+  /** Whether an eventless transition was taken. It sees the step's event, even if that is not taken. */
+  hasEventless = false;
   /** Whether stored data other than a snapshot has changed. */
   isDirty = false;
   /** Whether the step has been committed. Only the cells of entities set it. */
