@@ -1,5 +1,5 @@
 import { type Address, type AddressOf, actorOf, type Message } from '@synod/protocol';
-import { DELIVER } from '@synod/statechart/internal/host';
+import { DELIVER, type EventOutcome } from '@synod/statechart/internal/host';
 import type { Observable, Subscription } from 'rxjs';
 import type {
   AnyActorRef,
@@ -19,6 +19,11 @@ import { ProtocolCell } from './cells/protocol-cell.ts';
 import type { DurabilityWaiter } from './mailbox.ts';
 import { checkNoOptions } from './system-options.ts';
 import type { EmitSubscriber, EventOf, UntypedMessage } from './typing.ts';
+
+/** The snapshot after an event, with the `outcome` of that event. */
+export type DispatchedSnapshot<TMachine extends AnyStateMachine> = SnapshotFrom<TMachine> & {
+  readonly outcome: EventOutcome;
+};
 
 /**
  * The app's handle for a running actor. It is an `ActorRef` of XState, so `waitFor`, `toPromise`, `sendTo` and
@@ -48,12 +53,12 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   send(event: EventOf<TMachine>): void;
   /**
    * Sends an event, and resolves with the resulting snapshot once that is stored.
-   * It does not wait for invoked promises.
+   * Its `outcome` tells whether the machine has taken the event. It does not wait for invoked promises.
    * @throws SynodError `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `ACTOR_UNKNOWN`, `MAILBOX_FULL`,
    * `SYSTEM_STOPPED`.
    */
-  dispatch<const TMessage extends Message>(event: UntypedMessage<TMessage>): Promise<SnapshotFrom<TMachine>>;
-  dispatch(event: EventOf<TMachine>): Promise<SnapshotFrom<TMachine>>;
+  dispatch<const TMessage extends Message>(event: UntypedMessage<TMessage>): Promise<DispatchedSnapshot<TMachine>>;
+  dispatch(event: EventOf<TMachine>): Promise<DispatchedSnapshot<TMachine>>;
   /** Resolves when the mailbox has room for one more `send`. Await it before each send of a burst. */
   room(): Promise<void>;
   /** Stops the actor, once it has taken its waiting messages. */
@@ -113,7 +118,15 @@ class Handle {
   readonly dispatch = (event: Message, options?: unknown): Promise<AnyMachineSnapshot> =>
     new Promise((resolve, reject) => {
       checkNoOptions('dispatch', options);
-      this.#post(this.address, event, { resolve, reject });
+      let outcome: EventOutcome = { taken: false, guards: [] };
+      this.#post(this.address, event, {
+        handled(given) {
+          outcome = given;
+        },
+        // Several events may end in one snapshot. The field is not enumerable, so that the copy still equals that.
+        resolve: (snapshot) => resolve(Object.defineProperty({ ...snapshot }, 'outcome', { value: outcome })),
+        reject,
+      });
     });
 
   readonly getSnapshot = (): AnyMachineSnapshot => this.#cell.snapshots.latest as AnyMachineSnapshot;

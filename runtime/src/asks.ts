@@ -22,6 +22,9 @@ const PREFIX = 'ask-';
 
 export const isAskName = (actor: string): boolean => actor.startsWith(PREFIX) && /^ask-\d+\.[0-9a-z]+-\d+$/.test(actor);
 
+/** Whether the sender of a message is an `ask`. */
+export const isAskAddress = (from: Address): boolean => from.startsWith(PREFIX) && isAskName(actorOf(from));
+
 interface Pending {
   readonly resolve: (message: Message) => void;
   readonly reject: (error: SynodError) => void;

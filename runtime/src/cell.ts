@@ -2,10 +2,10 @@ import { type Address, actorOf, assert, type Message, type Protocol, type SynodE
 import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
-import type { ArgumentSchemas } from '@synod/statechart/internal/host';
+import type { ArgumentSchemas, EventOutcome } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
-import type { EventObject } from 'xstate';
-import { isAskName } from './asks.ts';
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { isAskAddress } from './asks.ts';
 import type { RecordedActor } from './cells/recorded-actor.ts';
 import { StepWriter } from './cells/step-writer.ts';
 import type { CellPhase, CellRecord, CellStep, LeasedCellOptions } from './cells/types.ts';
@@ -19,6 +19,7 @@ import {
   actorEndedError,
   actorParkedError,
   actorStartingError,
+  eventNotTakenError,
   eventRefusedError,
   eventsDroppedText,
   notStoredError,
@@ -277,6 +278,28 @@ export abstract class Cell {
     return () => void ((entry && this.reject(entry, refusal)) || warn());
   }
 
+  /**
+   * Whether `from` is an `ask` that must fail if its event is not taken.
+   * A protocol ignores messages by design, and its callers repeat them.
+   */
+  protected isAskedBy(from: Address): boolean {
+    return !this.isProtocol && isAskAddress(from);
+  }
+
+  /** Notes the outcome of a message for its caller. With `mustBeTaken`, it is an `ask` that fails otherwise. */
+  protected handled(entry: ArrivedMessage, outcome: EventOutcome, mustBeTaken: boolean): void {
+    entry.receipt?.handled?.(outcome);
+    if (outcome.taken || !mustBeTaken) return;
+    const { value } = this.snapshots.latest as AnyMachineSnapshot;
+    entry.notTaken = eventNotTakenError(this.address, entry.message.type, value, outcome.guards);
+  }
+
+  /** Resolves a `dispatch`, or rejects an `ask` whose event was not taken. Call it once the step is stored. */
+  protected answer(entry: ArrivedMessage, snapshot: AnyMachineSnapshot): void {
+    if (entry.notTaken) this.reject(entry, entry.notTaken);
+    else entry.receipt?.resolve(snapshot);
+  }
+
   /** Rejects the `ask` or `dispatch` that waits for a message. Returns whether a caller was waiting. */
   protected reject({ from, receipt }: ArrivedMessage, error: SynodError, rejectsAsks = !this.isProtocol): boolean {
     receipt?.reject(error);
@@ -371,7 +394,7 @@ export abstract class Cell {
       tracer.record({ type: 'drop', reason: 'stopped', id: tracer.idOf(id), from, to, message: message.type });
       this.reject(entry, this.isParked ? actorParkedError(to, this.failure?.error) : actorEndedError(to), reports);
     }
-    const lost = reports ? waiting.filter(({ receipt, from }) => !receipt && !isAskName(actorOf(from))) : [];
+    const lost = reports ? waiting.filter(({ receipt, from }) => !receipt && !isAskAddress(from)) : [];
     if (lost[0]) this.host.warn('EVENTS_DROPPED', eventsDroppedText(this.address, phase, lost.length, lost[0].message));
     this.mailbox.wake();
   }

@@ -1,8 +1,11 @@
-import type { Address, Message } from '@synod/protocol';
+import type { Address, Message, SynodError } from '@synod/protocol';
+import type { EventOutcome } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
 /** A caller that waits until the step for its event is stored. */
 export interface DurabilityWaiter {
+  /** Called as soon as the machine has handled the event, which is before `resolve`. */
+  handled?(outcome: EventOutcome): void;
   resolve(snapshot: AnyMachineSnapshot): void;
   reject(error: unknown): void;
 }
@@ -21,6 +24,8 @@ export interface ArrivedMessage {
    * or a session waits. Without it, a full mailbox refuses the message.
    */
   readonly pacing?: 'throws' | 'waits' | undefined;
+  /** The error for an `ask` that can get no reply. The message's step sets it. */
+  notTaken?: SynodError;
 }
 
 /** An entry of a mailbox. */

@@ -1,7 +1,7 @@
 import { type Address, actorOf, address, type Envelope, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { DropReason } from '@synod/protocol/internal/trace';
 import { localPrototypeOf } from '@synod/statechart/internal';
-import { isAskName, type PendingAsks } from './asks.ts';
+import { isAskAddress, isAskName, type PendingAsks } from './asks.ts';
 import type { Cell } from './cell.ts';
 import type { Clock } from './clock.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
@@ -287,7 +287,7 @@ export class MessageRouter {
   failRequest(from: Address, error: SynodError): boolean {
     const { node, asks } = this.#parts;
     if (nodeOf(from) === node) return asks.fail(from, error);
-    if (!isAskName(actorOf(from))) return false;
+    if (!isAskAddress(from)) return false;
     const refusal = refusalMessageFor(from, error);
     // Without a session, the request was one that its sender repeats.
     if (this.sessions?.hearsFrom(nodeOf(from))) this.send(address(SYSTEM_ACTOR, node), refusal.to, refusal.message);
@@ -346,7 +346,7 @@ export class MessageRouter {
 /**
  * Whether to log a lost message to this address. Late replies, and replies to the embedder's `send`, are not logged.
  */
-const isLossLogged = (to: Address): boolean => !isAskName(actorOf(to)) && actorOf(to) !== SYSTEM_ACTOR;
+const isLossLogged = (to: Address): boolean => !isAskAddress(to) && actorOf(to) !== SYSTEM_ACTOR;
 
 const mailboxFull = (to: Address) =>
   new SynodError(

@@ -133,9 +133,10 @@ export interface System {
   /** Resolves when there is room for one more message to an actor of any node. Await it before each send of a burst. */
   room(to: Address): Promise<void>;
   /**
-   * Sends a message and waits for the first reply.
+   * Sends a message and waits for the first reply. It fails at once if an app's machine does not take the message.
    * @throws SynodError `ASK_TIMEOUT` (unless it is `definite`, the receiver may process the message), `ACTOR_UNKNOWN`,
-   * `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`, `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `SYSTEM_STOPPED`.
+   * `EVENT_NOT_TAKEN`, `EVENT_REFUSED`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`, `ACTOR_CRASHED`, `ACTOR_PARKED`,
+   * `SYSTEM_STOPPED`.
    */
   ask<TReply extends Message = Message, TMessage extends Message = AnyMessage>(
     to: Address,

@@ -1,15 +1,19 @@
 /** @module-tag slow */
 
 import { senderOf, sendToActor } from '@synod/protocol';
+import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, setup } from 'xstate';
 import { range, TestInstances } from './instances.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 
 /** An hour after its creation, a timer loads an order, which asks the actor `stock@shop` and leaves memory. */
-const order: AnyStateMachine = createMachine({
+const order: AnyStateMachine = setup({
+  schemas: { events: { Pay: v.object({ cents: v.number() }) } },
+  guards: { isEnough: ({ event }) => event.cents >= 100 },
+}).createMachine({
   id: 'order',
   context: { replies: [] as string[] },
   initial: 'waiting',
@@ -18,6 +22,7 @@ const order: AnyStateMachine = createMachine({
       actions: assign({ replies: ({ context, event }) => [...context.replies, `${event.n} ${senderOf(event)}`] }),
     },
     Ping: { actions: sendToActor(({ event }) => senderOf(event), { type: 'Pong' }) },
+    Pay: { guard: 'isEnough', actions: sendToActor(({ event }) => senderOf(event), { type: 'Paid' }) },
   },
   states: { waiting: { after: { [HOUR]: 'asking' } }, asking: { entry: sendToActor('stock@shop', { type: 'Ask' }) } },
 });
@@ -42,6 +47,25 @@ async function site(id = '17') {
   }
   return { t, shop, orders, open, asker, reply, repliesOf };
 }
+
+describe.each(['in memory', 'unloaded', 'at another owner'])('an ask of an entity that is %s', (where) => {
+  it.each([
+    [{ type: 'Pay', cents: 5 }, 'EVENT_NOT_TAKEN', 'the guard isEnough'],
+    [{ type: 'Ship' }, 'EVENT_NOT_TAKEN', '"asking"'],
+    [{ type: 'Pay', cents: '500' }, 'EVENT_REFUSED', 'cents'],
+  ])('fails at once for %o', async (event, code, text) => {
+    const { t, shop, orders, asker } = await site();
+    if (where === 'in memory') await t.settle(orders.get('17').send({ type: 'Reply', n: 1 }));
+    if (where === 'at another owner') {
+      const newer = await t.open('b', order, { leaseMs: 10 * MINUTE, shards: 1, version: 2 });
+      await t.settle(newer.get('17').send({ type: 'Reply', n: 0 }));
+      expect(orders.status().shards).toBe(0);
+    }
+    const ask = (message: { type: string }) => t.settle(shop.ask(asker, message, { timeoutMs: HOUR }));
+    await expect(ask(event)).rejects.toMatchObject({ code, definite: true, message: expect.stringContaining(text) });
+    expect([await ask({ type: 'Pay', cents: 500 } as never), t.logs]).toEqual([{ type: 'Paid' }, []]);
+  });
+});
 
 describe('a message to the address of an entity that has left memory', () => {
   it.each(['17', 'ann@example.com/é 100%', 'x'.repeat(900)])('reaches it with its sender (%#)', async (id) => {

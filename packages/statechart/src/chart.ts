@@ -140,14 +140,18 @@ export function transitionRefs(machine: AnyStateMachine): (definition: object) =
   return (definition) => refs.get(definition) ?? `${machine.id}#initial`;
 }
 
-/** The guards of a machine, by the names of their transitions. */
-export function guardsByTransition(machine: AnyStateMachine): ReadonlyMap<TransitionRef, unknown> {
+/** XState's transition objects of a machine, by their names. */
+export function transitionsByRef(machine: AnyStateMachine): ReadonlyMap<TransitionRef, { readonly guard?: unknown }> {
   const within = (node: Node): [TransitionRef, Definition][] => [
     ...definitions(node),
     ...Object.values(node.states).flatMap(within),
   ];
-  return new Map(within(root(machine)).map(([ref, { guard }]) => [ref, guard]));
+  return new Map(within(root(machine)));
 }
+
+/** The guards of a machine, by the names of their transitions. */
+export const guardsByTransition = (machine: AnyStateMachine): ReadonlyMap<TransitionRef, unknown> =>
+  new Map(Array.from(transitionsByRef(machine), ([ref, { guard }]) => [ref, guard]));
 
 /** Looks up the delay of an `after`, which is a number or a function. */
 type DelayOf = (delay: string) => unknown;

@@ -10,6 +10,7 @@ import {
   type HostedTimer,
   inRealTime,
   isNewWarning,
+  outcomeOfStep,
   type PromiseStart,
   type RestoreResult,
   restoreActor,
@@ -222,10 +223,18 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (refusal) return receipt?.reject(refusal);
     const message = this.parsed(entry)?.message;
     if (!message) return;
-    const received = withSender(message, receipt?.from ?? entry.from, this.host.clock.now());
+    const from = receipt?.from ?? entry.from;
+    const received = withSender(message, from, this.host.clock.now());
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
-    this.run(() => (this.live as HostedActor).send(event, receipt?.path, true), { type: String(event.type), entry });
+    const send = () => {
+      const step = (this.live as HostedActor).send(event, receipt?.path, true);
+      const isAsked = this.isAskedBy(from);
+      const outcome = (isAsked || receipt?.handled) && !step.failure && outcomeOfStep(step);
+      if (outcome) this.handled(entry, outcome, isAsked && !step.hasEventless);
+      return step;
+    };
+    this.run(send, { type: String(event.type), entry });
   }
 
   protected postTimer(timer: HostedTimer): void {

@@ -133,7 +133,8 @@ export class DrivenCell extends ActorCell {
    * It may make the step fail.
    */
   prepare<T>(step: ActorStep, store: (step: ActorStep) => T | undefined): T | undefined {
-    const { transaction, receipt } = step;
+    const { transaction } = step;
+    const { entry } = step.cause;
     const { live } = this;
     this.#isKilled ||= this.hasEnded;
     if (!live || transaction.failure) return undefined;
@@ -156,7 +157,7 @@ export class DrivenCell extends ActorCell {
     this.waiting = step.hasEffects ? transaction : undefined;
     step.isLast = !step.hasEffects && snapshot.status !== 'active';
     if (!step.hasEffects) this.settle(transaction, step.isStart);
-    if (!step.hasEffects && receipt) step.answer = () => receipt.resolve(snapshot);
+    if (!step.hasEffects && entry) step.answer = () => this.answer(entry, snapshot);
     for (const each of transaction.snapshots) this.snapshots.next(each);
     for (const output of step.outputs) if (isSentBeforeDurable(output)) this.writer.output(output, step.span);
     this.isHeld = step.hasEffects || step.isLast;

@@ -146,7 +146,7 @@ export class HostingCell extends ActorCell {
     this.#settle(step, cause);
     this.waiting = undefined;
     this.conclude({ outputs, changes, isActive: true, lost });
-    if (entry?.receipt) this.writer.outbox.push(() => entry.receipt?.resolve(snapshot));
+    if (entry?.receipt || entry?.notTaken) this.writer.outbox.push(() => this.answer(entry, snapshot));
     spawn?.resolve();
     // If the last write fails, the actor must restart like any other.
     if (snapshot.status !== 'active') return this.writer.outbox.push(() => void this.stopNow());

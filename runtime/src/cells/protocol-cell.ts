@@ -20,13 +20,13 @@ import {
   type StoredTimer,
   type TransitionRef,
 } from '@synod/statechart/internal';
-import { type ActorRecord, StorageDecoder, StorageEncoder } from '@synod/statechart/internal/host';
+import { type ActorRecord, outcomeOfRefs, StorageDecoder, StorageEncoder } from '@synod/statechart/internal/host';
 import { Subject } from 'rxjs';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { Cell } from '../cell.ts';
 import { wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
-import type { DurabilityWaiter, MailboxEntry } from '../mailbox.ts';
+import type { ArrivedMessage, MailboxEntry } from '../mailbox.ts';
 import { randomKey } from '../random.ts';
 import { whyNotStorable } from '../storage/storable.ts';
 import { actorCrashedError } from '../system-errors.ts';
@@ -156,9 +156,10 @@ export class ProtocolCell extends Cell {
       tracer.record(eventRecord(this.address, event, source));
     }
     const before = this.snapshots.latest as AnyMachineSnapshot;
+    const awaited = message && (message.receipt || this.isAskedBy(message.from)) ? message : undefined;
     let next: HostStep;
     try {
-      next = tracer.watched ? this.#traced(before, event) : this.stepper.take(before, event);
+      next = tracer.watched || awaited ? this.#observed(before, event, awaited) : this.stepper.take(before, event);
     } catch (error) {
       return message && this.containsFailures
         ? this.refuse(event.type, error, message, false)()
@@ -167,29 +168,30 @@ export class ProtocolCell extends Cell {
     if (next.snapshot !== before) this.supervisor?.progressed();
     if (next.snapshot !== before || !this.isProtocol) this.snapshots.next(next.snapshot);
     this.#steps$?.next({ event, from: message?.from, snapshot: next.snapshot });
-    this.#conclude(next, message?.receipt);
+    this.#conclude(next, awaited);
   }
 
-  /** Takes a step, and records its transitions and guards. */
-  #traced(before: AnyMachineSnapshot, event: EventObject): HostStep {
-    const transitions: TransitionRef[] = [];
+  /** Takes a step, and reports its transitions and guards to the trace, and its outcome to the caller of `awaited`. */
+  #observed(before: AnyMachineSnapshot, event: EventObject, awaited: ArrivedMessage | undefined): HostStep {
+    const { tracer } = this.host;
+    const microsteps: (readonly TransitionRef[])[] = [];
     const guards: GuardOutcome[] = [];
-    const next = this.stepper.take(
-      before,
-      event,
-      (_, refs) => transitions.push(...refs),
-      (outcome) => guards.push(outcome),
-    );
-    this.host.tracer.record(stepRecord(this.address, event.type, before, next.snapshot, transitions, guards));
+    const asked = tracer.watched ? (outcome: GuardOutcome) => guards.push(outcome) : undefined;
+    const next = this.stepper.take(before, event, (_, refs) => microsteps.push(refs), asked);
+    if (asked) tracer.record(stepRecord(this.address, event.type, before, next.snapshot, microsteps.flat(), guards));
+    if (!awaited) return next;
+    const [selected = [], ...later] = microsteps;
+    // After an event that is not taken, only an eventless transition can begin a further microstep. It may answer.
+    this.handled(awaited, outcomeOfRefs(before, event, selected), !awaited.receipt && later.length === 0);
     return next;
   }
 
-  #conclude({ snapshot, timers, outputs, changes }: HostStep, receipt?: DurabilityWaiter): void {
+  #conclude({ snapshot, timers, outputs, changes }: HostStep, entry?: ArrivedMessage): void {
     for (const timer of timers) this.arm(timer);
     this.conclude({ outputs, changes, isActive: snapshot.status === 'active' });
-    if (!receipt) return;
-    const lost = (error: unknown) => receipt.reject(actorCrashedError(this.address, error));
-    this.writer.outbox.push(() => receipt.resolve(snapshot), undefined, [], lost);
+    if (!entry) return;
+    const lost = (error: unknown) => entry.receipt?.reject(actorCrashedError(this.address, error));
+    this.writer.outbox.push(() => this.answer(entry, snapshot), undefined, [], lost);
   }
 
   protected arm(timer: TimerEffect): void {

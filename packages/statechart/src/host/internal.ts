@@ -59,7 +59,7 @@ export {
   removedMigration,
   type Versions,
 } from './migration.ts';
-export { type EventOutcome, outcomeOfEvent, outcomeOfStep } from './outcome.ts';
+export { type EventOutcome, outcomeOfEvent, outcomeOfRefs, outcomeOfStep } from './outcome.ts';
 export { declarationOf, entriesOf, formerFieldsOf, listsOtherFields, type Outline } from './outline.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';

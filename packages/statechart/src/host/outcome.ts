@@ -1,5 +1,5 @@
-import type { AnyMachineSnapshot, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
-import { guardName } from '../chart.ts';
+import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
+import { guardName, type TransitionRef, transitionsByRef } from '../chart.ts';
 import { kindOfAction, resolveAction } from '../live/needs-actor.ts';
 import { isSnapshotEvent, type StepTransaction, type StepTrigger } from './transaction.ts';
 
@@ -45,6 +45,21 @@ export function outcomeOfEvent(
   return { taken: false, guards: [...guards] };
 }
 
+const namedTransitions = new WeakMap<AnyStateMachine, ReadonlyMap<TransitionRef, unknown>>();
+
+/** As `outcomeOfEvent`, for an engine, which reports the selected transitions by their names. */
+export function outcomeOfRefs(
+  before: AnyMachineSnapshot,
+  event: EventObject,
+  refs: readonly TransitionRef[],
+): EventOutcome {
+  const { machine } = before;
+  const byRef = namedTransitions.get(machine) ?? transitionsByRef(machine);
+  namedTransitions.set(machine, byRef);
+  const selected = refs.map((ref) => byRef.get(ref) as AnyTransitionDefinition);
+  return outcomeOfEvent(before, event, selected);
+}
+
 /** Whether the transitions of a trigger have no target, and no action but one `sendTo` for each of `count` events. */
 function onlySends({ before, selected = [] }: StepTrigger, count: number): boolean {
   const { machine } = before as AnyMachineSnapshot;
@@ -72,8 +87,11 @@ function outcomeOfTrigger(trigger: StepTrigger, isIdle: () => boolean): EventOut
   return { taken: false, guards: [...guards] };
 }
 
+const isIdleStep = (step: StepTransaction): boolean =>
+  !step.hasChanged && !step.hasActed && step.effects.length + step.emitted.length === 0;
+
 /** The outcome of a step's first event, if an actor has handled that. Call it before a host marks the step as dirty. */
 export function outcomeOfStep(step: StepTransaction): EventOutcome | undefined {
   const [first] = step.triggers;
-  return first && outcomeOfTrigger(first, () => !step.hasChanged && step.effects.length + step.emitted.length === 0);
+  return first && outcomeOfTrigger(first, () => isIdleStep(step));
 }

@@ -38,7 +38,7 @@ const askError = (code: string, definite: boolean) => errorOfClass('SynodError',
 /** The errors with which a correct request can fail. */
 export const ASK_ERRORS: readonly Error[] = [
   ...['ASK_TIMEOUT', 'MESSAGE_UNDELIVERED'].flatMap((code) => [askError(code, false), askError(code, true)]),
-  ...'ACTOR_UNKNOWN ACTOR_FORBIDDEN ACTOR_PARKED EVENT_REFUSED MAILBOX_FULL'
+  ...'ACTOR_UNKNOWN ACTOR_FORBIDDEN ACTOR_PARKED EVENT_NOT_TAKEN EVENT_REFUSED MAILBOX_FULL'
     .split(' ')
     .map((code) => askError(code, true)),
   askError('ACTOR_CRASHED', false),
