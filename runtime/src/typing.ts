@@ -1,4 +1,5 @@
 import type { Address, HostInput, HostValues, Message, Protocol } from '@synod/protocol';
+import type { MessageFor } from '@synod/protocol/internal/define';
 import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom } from 'xstate';
 import type { CellOptions } from './cells/types.ts';
 
@@ -24,6 +25,10 @@ export type EventOf<TMachine extends AnyStateMachine> = Unstamped<EventFrom<TMac
 
 /** `TMessage` if its type is only known at run time, as for a message that is passed on; otherwise `never`. */
 export type UntypedMessage<TMessage extends Message> = string extends TMessage['type'] ? TMessage : never;
+
+/** The message for an address: one that it takes if it is an `AddressOf`, and otherwise `TMessage`. */
+export type MessageAt<TTo, TMessage extends Message> =
+  ([MessageFor<TTo>] extends [never] ? TMessage : Unstamped<MessageFor<TTo>> & Message) | UntypedMessage<TMessage>;
 
 /** The type of an actor's `on` method, as in XState. */
 export type EmitSubscriber<TMachine extends AnyStateMachine> = <TType extends EmittedFrom<TMachine>['type'] | '*'>(

@@ -6,12 +6,14 @@ import {
   fromAsk,
   fromRegistry,
   fromWatch,
+  type Message,
   type RegistryChanged,
   senderOf,
   sendToActor,
+  singletonAddress,
 } from '@synod/protocol';
 import { expectTypeOf } from 'vitest';
-import { assign, setup } from 'xstate';
+import { type AnyStateMachine, assign, setup } from 'xstate';
 import type { Actor, System } from '../src/index.ts';
 import type { counterMachine } from './support.ts';
 
@@ -77,8 +79,43 @@ export const order = setup({
   ],
 });
 
+export async function fromTheApp(system: System, untyped: Actor, passedOn: Message, event: StockEvent): Promise<void> {
+  system.send(one, { type: 'Reserve', item: 'tea' });
+  system.send(byEvents, event);
+  system.send(ofProtocol, { type: 'Add', amount: 1 });
+  system.send(one, passedOn);
+  system.send(untyped.address, { type: 'Anything', with: 1 });
+  system.send(plain, { type: 'Anything', with: 1 });
+  // @ts-expect-error A misspelt event.
+  system.send(one, { type: 'Reserv', item: 'tea' });
+  // @ts-expect-error A missing field.
+  system.send(one, { type: 'Reserve' });
+  // @ts-expect-error A field of the wrong type.
+  system.send(ofProtocol, { type: 'Add', amount: '1' });
+  // @ts-expect-error A field that the event does not have.
+  system.send(one, { type: 'Close', item: 'tea' });
+  // @ts-expect-error A misspelt event for a singleton.
+  system.send(singletonAddress<typeof stock>('stock'), { type: 'Clos' });
+
+  expectTypeOf(await system.ask(one, { type: 'Close' }, { timeoutMs: 1 })).toEqualTypeOf<Message>();
+  expectTypeOf(await system.ask<Reserved>(one, { type: 'Reserve', item: 'tea' })).toEqualTypeOf<Reserved>();
+  const reply: Reserved = await system.ask(one, { type: 'Reserve', item: 'tea' });
+  await system.ask(one, passedOn);
+  await system.ask(plain, reply);
+  // @ts-expect-error A misspelt request.
+  await system.ask(one, { type: 'Clos' });
+  // @ts-expect-error A missing field, with a typed reply.
+  const _: Reserved = await system.ask(one, { type: 'Reserve' });
+}
+
+export function forAnyMachine<TMachine extends AnyStateMachine>(system: System, actor: Actor<TMachine>, any: Message) {
+  system.send(actor.address, any);
+  return system.ask(actor.address, any);
+}
+
 export async function handles(system: System): Promise<Actor> {
   const actor = await system.spawn('stock', stock);
+  expectTypeOf((await actor.dispatch({ type: 'Close' })).outcome.taken).toEqualTypeOf<boolean>();
   // @ts-expect-error The address of a spawned actor has its type.
   sendToActor(actor.address, { type: 'Clos' });
   // @ts-expect-error So has that of a remote one.

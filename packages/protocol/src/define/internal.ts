@@ -16,3 +16,4 @@ export { isProtocol } from './protocol.ts';
 export { isSingletonAddress, singletonNodeOf } from './singleton-address.ts';
 export { type HostValueSource, randomKey, seededEntropy, withHostValues } from './supplies.ts';
 export type { SystemServices } from './system-actors.ts';
+export type { MessageFor } from './typed-address.ts';

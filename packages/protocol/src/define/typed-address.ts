@@ -20,7 +20,7 @@ interface Taking<TMessage> {
 }
 
 /**
- * An address that carries the type of its machine, so that `sendToActor` checks each message:
+ * An address that carries the type of its machine, so that `sendToActor`, `send` and `ask` check each message:
  * `const stock: AddressOf<typeof stockMachine> = 'stock@b'`. At run time it is a plain string.
  * TypeScript cannot infer types in a cycle of machines, so name the events of one of them: `AddressOf<StockEvent>`.
  */
