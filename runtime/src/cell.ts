@@ -2,7 +2,6 @@ import { type Address, actorOf, assert, type Message, type Protocol, type SynodE
 import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
-import type { ArgumentSchemas, EventOutcome } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { isAskAddress } from './asks.ts';
@@ -19,7 +18,6 @@ import {
   actorEndedError,
   actorParkedError,
   actorStartingError,
-  eventNotTakenError,
   eventRefusedError,
   eventsDroppedText,
   notStoredError,
@@ -49,8 +47,6 @@ export abstract class Cell {
 
   protected readonly host: CellHost;
   protected readonly writer: StepWriter;
-  /** Those of an app's machine. A protocol declares its messages instead. */
-  protected readonly schemas: ArgumentSchemas | undefined;
   protected phase: CellPhase = 'starting';
   protected recovered = false;
   /** While true, the actor takes nothing from its mailbox. */
@@ -253,20 +249,6 @@ export abstract class Cell {
     if (!step.isActive) void this.stopNow();
   }
 
-  /** Returns the entry with the output of its message's schema. If the message does not fit, it is refused. */
-  protected parsed(entry: ArrivedMessage): ArrivedMessage | undefined {
-    try {
-      return this.schemas ? { ...entry, message: this.schemas.parseEvent(this.address, entry.message) } : entry;
-    } catch (error) {
-      return void this.refuse(entry.message.type, error, entry, false)();
-    }
-  }
-
-  /** Returns the output of the input's schema. @throws SynodError `MESSAGE_INVALID`. */
-  protected parsedInput(input: unknown): unknown {
-    return this.schemas ? this.schemas.parseInput(this.address, input) : input;
-  }
-
   /** Refuses an event on which the machine threw. The result notifies the caller, or else logs a warning. */
   protected refuse(type: string, error: unknown, entry: ArrivedMessage | undefined, hasActed: boolean): () => void {
     const refusal = eventRefusedError(this.address, type, error, hasActed);
@@ -276,22 +258,6 @@ export abstract class Cell {
     const logged = this.loggedError(error);
     const warn = () => this.host.warn(code, eventRefusedError(this.address, type, logged, hasActed).message, logged);
     return () => void ((entry && this.reject(entry, refusal)) || warn());
-  }
-
-  /**
-   * Whether `from` is an `ask` that must fail if its event is not taken.
-   * A protocol ignores messages by design, and its callers repeat them.
-   */
-  protected isAskedBy(from: Address): boolean {
-    return !this.isProtocol && isAskAddress(from);
-  }
-
-  /** Notes the outcome of a message for its caller. With `mustBeTaken`, it is an `ask` that fails otherwise. */
-  protected handled(entry: ArrivedMessage, outcome: EventOutcome, mustBeTaken: boolean): void {
-    entry.receipt?.handled?.(outcome);
-    if (outcome.taken || !mustBeTaken) return;
-    const { value } = this.snapshots.latest as AnyMachineSnapshot;
-    entry.notTaken = eventNotTakenError(this.address, entry.message.type, value, outcome.guards);
   }
 
   /** Resolves a `dispatch`, or rejects an `ask` whose event was not taken. Call it once the step is stored. */

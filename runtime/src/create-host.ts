@@ -2,6 +2,7 @@ import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
 import { isSingletonAddress } from '@synod/protocol/internal/define';
 import { describeError, seedFrom } from '@synod/statechart/internal';
 import type { CellRegistry } from './cells/cells.ts';
+import type { HandOver } from './hand-over.ts';
 import type { CellHost } from './host.ts';
 import type { Reporter } from './log.ts';
 import { createSeededRandom } from './random.ts';
@@ -24,6 +25,7 @@ export interface SystemInternals {
   readonly transport: Transport | undefined;
   readonly loaders: MessageRouter['loaders'];
   readonly singletons: SingletonPost;
+  readonly handOver: HandOver;
   /** Sends from the node's `system` address, outside the session: the message, or its request, is repeated. */
   readonly sendLossy: (to: Address, message: Message) => void;
   /** The option `reuse`. */
@@ -43,6 +45,7 @@ interface HostParts
   readonly seed: number;
   readonly incarnation: number;
   readonly services: CellHost['services'];
+  readonly actions: CellHost['actions'];
   readonly post: MessageRouter;
   readonly reporter: Reporter;
   readonly singletons: SingletonPost;

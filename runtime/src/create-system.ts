@@ -8,10 +8,11 @@ import { ResumedSnapshot } from './snapshot/resumed.ts';
 import { createMemoryStorage } from './storage/memory.ts';
 import type { ClusterSystem, ClusterSystemOptions, System, SystemOptions } from './system.ts';
 import { nameInvalidError } from './system-errors.ts';
+import { checkHandOverMs } from './system-options.ts';
 import { OWNER } from './transport/owner.ts';
 
 const OPTIONS = `node storage transport rules log clock traceClock seed snapshots from reuse membership cluster metadata
-  splitBrain`;
+  splitBrain handOverMs`;
 const WITHIN = { splitBrain: 'strategy stableAfterMs quorumSize role downIfAlone onDown' } as const;
 
 /**
@@ -25,6 +26,7 @@ export function createSystem(options: SystemOptions): Promise<System>;
 export async function createSystem(options: SystemOptions | ClusterSystemOptions): Promise<System> {
   if (!isName(options.node)) throw nameInvalidError('a node', options.node);
   checkNodeOptions('createSystem', options, OPTIONS, { within: WITHIN });
+  checkHandOverMs(options.handOverMs);
   if ('membership' in options) checkClusterOptions(options);
   if (options.rules) readRules(options.rules);
   if (options.reuse === undefined) return startSystem(options);

@@ -4,6 +4,7 @@ import type { RecordedActor } from './cells/recorded-actor.ts';
 import type { Clock } from './clock.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
 import type { DurabilityWaiter } from './mailbox.ts';
+import type { RunningActions } from './running-actions.ts';
 import type { Storage } from './storage/storage.ts';
 import type { Directive } from './supervision.ts';
 import type { Tracer } from './tracer.ts';
@@ -15,6 +16,8 @@ export interface CellHost {
   readonly tracer: Tracer;
   readonly instruments: Instruments;
   readonly services: SystemServices;
+  /** The async actions of the actors, which a shutdown waits for. */
+  readonly actions: RunningActions;
   /** Uniform in [0, 1): for the jitter of back-off, never for a machine. */
   readonly random: () => number;
   /** Whether system snapshots are enabled. Actors then track their active timers. */

@@ -19,6 +19,7 @@ import { NodeCluster } from './cluster/node-cluster.ts';
 import type { ClusterOptions } from './cluster/options.ts';
 import { createHost, type SystemInternals } from './create-host.ts';
 import { DiskNotifier } from './disk-notifier.ts';
+import { HandOver } from './hand-over.ts';
 import type { CellHost } from './host.ts';
 import type { Instruments } from './instruments.ts';
 import { Reporter } from './log.ts';
@@ -135,7 +136,8 @@ export class NodeSystem implements System {
     const own = { clock, storage, seed, incarnation, takesSnapshots: options.snapshots !== undefined, post: this.post };
     const singletons = this.#singletons;
     const services = servicesOf(this, lifecycle.isStopping);
-    this.#host = createHost({ ...parts, ...own, ...lifecycle, services, singletons });
+    const handOver = new HandOver(clock, options.handOverMs, cells, this.closed);
+    this.#host = createHost({ ...parts, ...own, ...lifecycle, services, singletons, actions: handOver.actions });
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
     const { loaders } = this.post;
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
@@ -148,6 +150,7 @@ export class NodeSystem implements System {
       transport,
       loaders,
       singletons,
+      handOver,
       reuse,
       isStopping,
       incarnation,
@@ -295,8 +298,10 @@ export class NodeSystem implements System {
   }
 
   shutdown(): Promise<void> {
-    if (this.#shutdownHooks.length === 0) return this.#close(undefined);
-    this.#working ??= settle(this.#shutdownHooks).then(() => settle(this.internals.beforeActors));
+    const { handOver, beforeActors } = this.internals;
+    const hooks = this.#shutdownHooks;
+    if (!this.#working && hooks.length === 0 && (this.#stopping || handOver.isIdle)) return this.#close(undefined);
+    this.#working ??= settle([...hooks, () => handOver.finishActors()]).then(() => settle(beforeActors));
     return this.#working.then(() => this.#close(undefined));
   }
 
@@ -320,6 +325,7 @@ export class NodeSystem implements System {
       if (cluster) this.#watches.leave();
       await this.#cells.stopAll({ keepsServices: cluster !== undefined });
       this.#asks.close();
+      if (isOrderly) await this.#finishActions();
       if (isOrderly) for (const work of this.internals.afterActors) await work();
       if (cluster) {
         // Only a member has a way to the pages of other members, so the messages come before the departure.
@@ -335,6 +341,13 @@ export class NodeSystem implements System {
       this.#settleClosed(error);
     })();
     return this.#stopping;
+  }
+
+  /** The last steps of the actors may have begun async actions, and nothing repeats those. */
+  async #finishActions(): Promise<void> {
+    const { actions } = this.#host;
+    await actions.finish();
+    actions.reportUnfinished((text) => this.#reporter.warn('ACTION_UNFINISHED', text));
   }
 
   async #start(

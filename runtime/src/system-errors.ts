@@ -45,16 +45,6 @@ export const eventRefusedError = (actor: Address, type: string, cause: unknown, 
     { cause, definite: !hasActed },
   );
 
-/** `guards` have refused the event. Without any, `state` has no transition for it. */
-export function eventNotTakenError(actor: Address, type: string, state: unknown, guards: readonly string[]) {
-  const subject = guards.length === 1 ? 'the guard' : 'the guards';
-  const why = guards.length > 0 ? `${subject} ${guards.join(', ')} refused it` : 'no transition handles it';
-  return new SynodError(
-    'EVENT_NOT_TAKEN',
-    `${actor} has not taken the event ${type.slice(0, 100)}, because ${why} in the state ${JSON.stringify(state)}.`,
-  );
-}
-
 export const actorParkedError = (actor: Address, cause: unknown): SynodError =>
   new SynodError(
     'ACTOR_PARKED',

@@ -28,6 +28,11 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
     );
 }
 
+export function checkHandOverMs(ms: unknown = 0): void {
+  if (!(typeof ms === 'number' && ms >= 0 && ms <= 3_600_000))
+    throw new SynodError('OPTION_INVALID', 'Invalid option handOverMs; use milliseconds from 0 to 3,600,000.');
+}
+
 export function checkAskOptions(options: AskOptions): void {
   if (!('delivery' in Object(options) || 'isLossy' in Object(options))) checkOptions('ask', options, 'timeoutMs');
 }

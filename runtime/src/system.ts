@@ -19,7 +19,7 @@ import type { SnapshotOptions } from './snapshot/service.ts';
 import type { SystemSnapshot } from './snapshot/system-snapshot.ts';
 import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { Transport } from './transport/transport.ts';
-import type { AnyMessage, SpawnArguments, Spawnable, UntypedInput, UntypedLogic } from './typing.ts';
+import type { AnyMessage, MessageAt, SpawnArguments, Spawnable, UntypedInput, UntypedLogic } from './typing.ts';
 import type { Terminated } from './watches.ts';
 
 /** The options of `createSystem`. */
@@ -46,6 +46,11 @@ export interface SystemOptions {
   readonly clock?: Clock;
   /** The clock for timestamps in the trace, for systems whose `clock` is skewed on purpose. Default: `clock`. */
   readonly traceClock?: Clock;
+  /**
+   * How long a shutdown waits for a running promise or async action of an actor or an entity, in milliseconds.
+   * It waits as long again for those that have begun meanwhile. Default 5,000.
+   */
+  readonly handOverMs?: number | undefined;
   /** Seed for the actors' random generators and for the jitter of restarts. Default: random. */
   readonly seed?: number;
   /**
@@ -126,21 +131,27 @@ export interface System {
     ...options: SpawnArguments<TMachine, TName>
   ): Promise<Actor<TMachine>>;
   /**
-   * Sends a message from the app. `send<Reserve>(…)` checks it against a type. An undeliverable message is logged.
+   * Sends a message from the app. An undeliverable message is logged.
+   * TypeScript checks the message against the machine of an `AddressOf`, or in `send<Reserve>(…)` against that type.
    * @throws SynodError `MAILBOX_FULL` if the app's messages fill the mailbox of an actor of this node.
    */
-  send<TMessage extends Message = AnyMessage>(to: Address, message: TMessage): void;
+  send<const TMessage extends Message = AnyMessage, TTo extends Address = Address>(
+    to: TTo,
+    message: MessageAt<TTo, TMessage>,
+  ): void;
   /** Resolves when there is room for one more message to an actor of any node. Await it before each send of a burst. */
   room(to: Address): Promise<void>;
   /**
    * Sends a message and waits for the first reply. It fails at once if an app's machine does not take the message.
+   * TypeScript checks the message against the machine of an `AddressOf`, unless the call has type arguments. So write
+   * `const reply: Reserved = await system.ask(stock, …)` rather than `ask<Reserved>(stock, …)`.
    * @throws SynodError `ASK_TIMEOUT` (unless it is `definite`, the receiver may process the message), `ACTOR_UNKNOWN`,
    * `EVENT_NOT_TAKEN`, `EVENT_REFUSED`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`, `ACTOR_CRASHED`, `ACTOR_PARKED`,
    * `SYSTEM_STOPPED`.
    */
-  ask<TReply extends Message = Message, TMessage extends Message = AnyMessage>(
-    to: Address,
-    message: TMessage,
+  ask<TReply extends Message = Message, const TMessage extends Message = AnyMessage, TTo extends Address = Address>(
+    to: TTo,
+    message: MessageAt<TTo, TMessage>,
     options?: AskOptions,
   ): Promise<TReply>;
   /** Another node, or this one, by its name: `system.at('b').actor('order').snapshots$`. */
@@ -187,8 +198,8 @@ export interface System {
    */
   beforeShutdown(work: () => unknown): void;
   /**
-   * Stops all actors gracefully, delivers their messages, leaves the cluster, then closes transport and storage.
-   * Idempotent.
+   * Gives running promises and async actions `handOverMs` to end. Then it stops all actors gracefully, delivers their
+   * messages, leaves the cluster, and closes transport and storage. Idempotent.
    */
   shutdown(): Promise<void>;
   /**

@@ -10,7 +10,7 @@ import { createVirtualClock, type VirtualClock } from './virtual-clock.ts';
 
 /** The options of `createTestCluster`. Those that it shares with `createSystem` apply to each node. */
 export interface TestClusterOptions<TNode extends string = string, TSystem extends System = System>
-  extends Pick<SystemOptions, 'log' | 'rules' | 'snapshots'>,
+  extends Pick<SystemOptions, 'log' | 'rules' | 'snapshots' | 'handOverMs'>,
     Partial<ClusterOptions> {
   /** The names of the nodes. */
   readonly nodes: readonly TNode[];
@@ -45,7 +45,7 @@ export interface TestCluster<TNode extends string = string, TSystem extends Syst
   stop(): Promise<void>;
 }
 
-const OPTIONS = 'nodes setup seed log rules snapshots membership cluster metadata splitBrain';
+const OPTIONS = 'nodes setup seed log rules snapshots handOverMs membership cluster metadata splitBrain';
 
 const STEP_MS = 10;
 const MAX_WAIT_MS = 600_000;

@@ -1,7 +1,9 @@
+import { createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
 import type { Observable } from 'rxjs';
 import { firstValueFrom } from 'rxjs';
 import { expect, it, vi } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
+import { entities } from '../src/index.ts';
 import { range, TestInstances } from './instances.ts';
 
 /** Repeats `work` until it fails or misses its deadline. */
@@ -95,6 +97,24 @@ it.each([
     .then(() => mail.mock.calls.length);
   await test.clock.advance(30_000);
   expect([await sent, test.logs.map(({ code }) => code)]).toEqual([mails, logs]);
+});
+
+it('the kinds stay open for the promises of actors, and all get the handOverMs of their system', async () => {
+  const clock = createVirtualClock();
+  const system = await createSystem({ node: 'a', clock, storage: createMemoryStorage(), handOverMs: 9_000 });
+  const sleep = (ms: number) => new Promise<void>((resolve) => clock.setTimer(resolve, ms));
+  const ended: string[] = [];
+  const working = (name: string, work: () => Promise<unknown>) =>
+    createMachine({ invoke: { src: fromPromise(work), onDone: { actions: () => ended.push(name) } } });
+  const jobs = await entities({ system, name: 'job', machine: working('entity', () => sleep(8_000)) });
+  const accounts = await entities({ system, name: 'account', machine: createMachine({}) });
+  await jobs.get('1').create();
+  await system.spawn(
+    'importer',
+    working('actor', () => sleep(8_500).then(() => accounts.get('1').create())),
+  );
+  await Promise.all([system.shutdown(), clock.advance(30_000)]);
+  expect(ended).toEqual(['entity', 'actor']);
 });
 
 it.each([

@@ -22,13 +22,17 @@ import {
   warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject, InspectionEvent } from 'xstate';
+import { isAskAddress } from '../asks.ts';
+import { withoutAsyncContext } from '../async-context.ts';
 import { Cell } from '../cell.ts';
 import { setTimerAt, type Timer, wallClockOf, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
-import type { ArrivedMessage } from '../mailbox.ts';
+import type { ArrivedMessage, MailboxEntry, MailboxTask } from '../mailbox.ts';
+import { isPromise } from './actor-step.ts';
 import { ActorTrace, runLogAction } from './actor-trace.ts';
 import type { JournalReceipt } from './journal.ts';
 import { bareProtocol } from './machine-cell.ts';
+import { noteOutcome } from './outcomes.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
 import { SavePolicy } from './save-policy.ts';
 import type { CellOptions, StepCause } from './types.ts';
@@ -41,7 +45,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
   abstract readonly defersEffects: boolean;
   place: ActorPlace | undefined;
-  protected override readonly schemas = schemasOf(this.protocol.machine);
   protected live: HostedActor | undefined;
   protected trace: ActorTrace | undefined;
   /** The step whose effects wait for the disk. */
@@ -49,9 +52,14 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected readonly name = actorOf(this.address);
   readonly #options: CellOptions;
   readonly #policy: SavePolicy;
+  readonly #schemas = schemasOf(this.protocol.machine);
   #isAudited = true;
   /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
   #queued = 0;
+  /** During a shutdown: the starts of the promises that are left to the actor's next spawn. */
+  #leftPromises: (() => void)[] | undefined;
+  /** The promises that a shutdown has waited for, each with the function that ends that wait. */
+  #awaitedPromises: Map<object, () => void> | undefined;
 
   constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
     super(host, address, bareProtocol(machine), options.persist === true, options);
@@ -66,6 +74,46 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   get services(): CellHost['services'] {
     return this.host.services;
+  }
+
+  /** The actors of the promises that run, or will once their step is stored. */
+  get promises(): object[] {
+    return [...(this.live?.living ?? [])].filter(isPromise);
+  }
+
+  /** Whether an event or the effects of a step wait. */
+  get hasBacklog(): boolean {
+    return this.phase === 'running' && (this.isHeld || this.mailbox.length > 0);
+  }
+
+  /** Resolves when the actor has taken the events that wait now and run their effects, or has ended or was parked. */
+  caughtUp(): Promise<unknown> {
+    return new Promise<void>((run) => {
+      this.snapshots.parked$.subscribe({ next: () => run(), complete: run });
+      this.post({ kind: 'task', run });
+    });
+  }
+
+  /** The ends of its running promises, except of those that an earlier call has returned. */
+  endsOfPromises(): Promise<void>[] {
+    const awaited = this.#awaitedPromises ?? new Map();
+    this.#awaitedPromises = awaited;
+    const due = this.promises.filter((actor) => !awaited.has(actor));
+    return due.map((actor) => new Promise((end) => awaited.set(actor, end)));
+  }
+
+  /** Until its next message, a persisted actor stores new promises without calling them. */
+  leaveNewPromises(): void {
+    if (this.isDurable && !this.hasBacklog) this.#leftPromises ??= [];
+  }
+
+  /** The promises that were left start before a message, which may stop them, or whose sender may wait for them. */
+  override post(entry: MailboxEntry | MailboxTask): ArrivedMessage | undefined {
+    if (this.#leftPromises && entry.kind === 'message') {
+      for (const run of this.#leftPromises) super.post({ kind: 'task', run });
+      this.#leftPromises = undefined;
+    }
+    return super.post(entry);
   }
 
   /** Takes a step, and has it stored or undone. */
@@ -88,16 +136,24 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   /** A promise whose deadline has passed does not start. */
   runPromise({ actor, args, create, hasMachineEnded }: PromiseStart): PromiseLike<unknown> {
-    const timers = this.dueTimers();
     const { signal } = args;
-    if (!timers) return create(args);
+    const left = this.#leftPromises;
+    const timers = this.dueTimers();
+    if (!timers && !left) return create(args);
     const text = `The machine "${this.protocol.machine.id}" has left the state of its promise "${actor.id}" before the promise could start or restart, as happens if a timer is overdue after downtime.`;
     const report = () => hasMachineEnded() || this.warn('PROMISE_ABANDONED', text);
     signal.addEventListener('abort', report);
-    return timers.then(() => {
+    const call = async () => {
       signal.removeEventListener('abort', report);
       return signal.aborted || create(args);
-    });
+    };
+    return timers?.then(call) ?? new Promise((resolve) => left?.push(() => resolve(withoutAsyncContext(call))));
+  }
+
+  actionPending(action: Promise<unknown>): void {
+    // Without `persist`, a rejection stays unhandled, as under `createActor`.
+    if (!this.defersEffects) void action.then();
+    this.host.actions.add(action, this.address);
   }
 
   /**
@@ -171,6 +227,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.live = this.waiting = undefined;
     this.isHeld = false;
     live?.end(successor);
+    this.#reportEndedPromises();
     this.trace = undefined;
   }
 
@@ -221,20 +278,35 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const by = receipt?.by;
     const refusal = receipt?.refusal?.();
     if (refusal) return receipt?.reject(refusal);
-    const message = this.parsed(entry)?.message;
-    if (!message) return;
+    let message: Message;
+    try {
+      message = this.parsedMessage(entry);
+    } catch (error) {
+      return this.refuse(entry.message.type, error, entry, false)();
+    }
     const from = receipt?.from ?? entry.from;
     const received = withSender(message, from, this.host.clock.now());
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
     const send = () => {
-      const step = (this.live as HostedActor).send(event, receipt?.path, true);
-      const isAsked = this.isAskedBy(from);
+      const live = this.live as HostedActor;
+      const before = live.snapshot;
+      const step = live.send(event, receipt?.path, true);
+      const isAsked = isAskAddress(from);
       const outcome = (isAsked || receipt?.handled) && !step.failure && outcomeOfStep(step);
-      if (outcome) this.handled(entry, outcome, isAsked && !step.hasEventless);
+      if (outcome) noteOutcome(entry, before, outcome, isAsked && !step.hasEventless);
       return step;
     };
     this.run(send, { type: String(event.type), entry });
+  }
+
+  /** Returns the output of the message's schema. @throws SynodError `MESSAGE_INVALID`. */
+  protected parsedMessage({ message }: ArrivedMessage): Message {
+    return this.#schemas ? this.#schemas.parseEvent(this.address, message) : message;
+  }
+
+  protected parsedInput(input: unknown): unknown {
+    return this.#schemas ? this.#schemas.parseInput(this.address, input) : input;
   }
 
   protected postTimer(timer: HostedTimer): void {
@@ -253,6 +325,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** Makes a step final, so that it can no longer be undone. */
   protected settle(step: StepTransaction, isStart: boolean): void {
     step.keep();
+    this.#reportEndedPromises();
     if (this.supervisor && !isStart && step.hasChanged) this.supervisor.progressed();
   }
 
@@ -272,6 +345,12 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (!this.host.tracer.watched) return;
     const isOutdated = isAfterEffects || failed.microsteps > 0 || failed.deliveries > 1;
     for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
+  }
+
+  #reportEndedPromises(): void {
+    if (!this.#awaitedPromises) return;
+    const running = new Set(this.promises);
+    for (const [actor, end] of this.#awaitedPromises) if (!running.has(actor)) end();
   }
 
   #checkChildren(): void {

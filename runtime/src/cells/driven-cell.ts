@@ -59,10 +59,9 @@ export class DrivenCell extends ActorCell {
     return [...(this.live?.living ?? [])].filter(hasEffects);
   }
 
-  /** The actors of the promises that run, or will once their step is stored. */
-  get promises(): object[] {
+  override get promises(): object[] {
     const isLeft = (actor: object) => this.unstarted?.some((each) => each.actor === actor);
-    return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !isLeft(actor));
+    return super.promises.filter((actor) => !isLeft(actor));
   }
 
   endStep(tree: HostedActor, step: StepTransaction): void {
@@ -247,9 +246,9 @@ export class DrivenCell extends ActorCell {
   }
 
   /** The driver has applied the schemas to the input and to its own events, but not to the messages of actors. */
-  protected override parsed(entry: ArrivedMessage): ArrivedMessage | undefined {
+  protected override parsedMessage(entry: ArrivedMessage): Message {
     const receipt = entry.receipt as JournalReceipt | undefined;
-    return receipt && !receipt.from ? entry : super.parsed(entry);
+    return receipt && !receipt.from ? entry.message : super.parsedMessage(entry);
   }
 
   protected override parsedInput(input: unknown): unknown {

@@ -16,7 +16,7 @@ import { validateEvent } from './validate-event.ts';
 /** Runs an app's machine with the compiled engine. */
 export class MachineCell extends ProtocolCell {
   override readonly isProtocol = false;
-  protected override readonly schemas = schemasOf(this.protocol.machine);
+  readonly #schemas = schemasOf(this.protocol.machine);
   /** The id in the chart of each running timer, by its unique key. */
   readonly #ids = new Map<string, string>();
   /**
@@ -41,7 +41,8 @@ export class MachineCell extends ProtocolCell {
   }
 
   protected override begin(): void {
-    const input = this.parsedInput(this.input) as CellOptions['input'];
+    const parsed = this.#schemas ? this.#schemas.parseInput(this.address, this.input) : this.input;
+    const input = parsed as CellOptions['input'];
     this.beginWith({ ...input }, this.stepper.start(input));
   }
 
@@ -61,8 +62,14 @@ export class MachineCell extends ProtocolCell {
 
   protected override take(entry: MailboxEntry): void {
     if (entry.kind === 'timer') this.#forget(entry.id);
-    const parsed = entry.kind === 'timer' ? entry : this.parsed(entry);
-    if (parsed) super.take(parsed);
+    if (entry.kind === 'timer' || !this.#schemas) return super.take(entry);
+    let message: Message;
+    try {
+      message = this.#schemas.parseEvent(this.address, entry.message);
+    } catch (error) {
+      return this.refuse(entry.message.type, error, entry, false)();
+    }
+    super.take({ ...entry, message });
   }
 
   protected override copy(): RecordedActor {

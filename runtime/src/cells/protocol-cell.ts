@@ -23,6 +23,7 @@ import {
 import { type ActorRecord, outcomeOfRefs, StorageDecoder, StorageEncoder } from '@synod/statechart/internal/host';
 import { Subject } from 'rxjs';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { isAskAddress } from '../asks.ts';
 import { Cell } from '../cell.ts';
 import { wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
@@ -33,6 +34,7 @@ import { actorCrashedError } from '../system-errors.ts';
 import { ActorTimers } from '../timers.ts';
 import { richMessages } from '../transport/codec.ts';
 import { INIT_EVENT, type InspectedStep } from './inspection.ts';
+import { noteOutcome } from './outcomes.ts';
 import { type RecordedActor, recordActor, toStoredActor } from './recorded-actor.ts';
 import type { CellOptions } from './types.ts';
 
@@ -156,7 +158,9 @@ export class ProtocolCell extends Cell {
       tracer.record(eventRecord(this.address, event, source));
     }
     const before = this.snapshots.latest as AnyMachineSnapshot;
-    const awaited = message && (message.receipt || this.isAskedBy(message.from)) ? message : undefined;
+    // A protocol ignores messages by design, and its callers repeat them. So only a machine's outcome ends an `ask`.
+    const awaited =
+      message?.receipt || (message && !this.isProtocol && isAskAddress(message.from)) ? message : undefined;
     let next: HostStep;
     try {
       next = tracer.watched || awaited ? this.#observed(before, event, awaited) : this.stepper.take(before, event);
@@ -182,7 +186,7 @@ export class ProtocolCell extends Cell {
     if (!awaited) return next;
     const [selected = [], ...later] = microsteps;
     // After an event that is not taken, only an eventless transition can begin a further microstep. It may answer.
-    this.handled(awaited, outcomeOfRefs(before, event, selected), !awaited.receipt && later.length === 0);
+    noteOutcome(awaited, before, outcomeOfRefs(before, event, selected), !awaited.receipt && later.length === 0);
     return next;
   }
 

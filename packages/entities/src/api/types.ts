@@ -99,7 +99,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly leaseMs?: number | undefined;
   /**
    * How long a shutdown or an urgent move of shards waits for a running promise, and a shutdown for an async action, in
-   * milliseconds. Default 5,000; in a shutdown, an actor with `attempts: 1` gets its `timeoutMs` if that is longer.
+   * milliseconds. Default: the system's `handOverMs`. If neither is set, it is 5,000, and in a shutdown an actor with
+   * `attempts: 1` gets its `timeoutMs` if that is longer.
    */
   readonly handOverMs?: number | undefined;
   /** How long a host that stays up keeps a shard for its running promises, in milliseconds. Default: ten minutes. */

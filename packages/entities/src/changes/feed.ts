@@ -1,10 +1,10 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import type { Timer } from '@synod/runtime';
+import { setTimerOrStandstill } from '@synod/runtime/internal/hosting';
 import { askInstance, isHostMember } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import { ANSWER_MS, type ChangesQuestion } from '../hosts/questions.ts';
 import type { EntitySettings } from '../settings/settings.ts';
-import { setTimerOrStandstill } from '../shared/standstill.ts';
 import { MAX_VALUE_BYTES, packBytes, unpackBytes } from '../values/values.ts';
 import type { ChangeLog, ChangePage, EntityChange } from './log.ts';
 import { ChangedShapes } from './shapes.ts';

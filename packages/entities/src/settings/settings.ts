@@ -27,7 +27,8 @@ const NUMBERS = {
   idleMs: [60_000, 0, Infinity],
   timeoutMs: [15_000, 1, Infinity],
   leaseMs: [5_000, 100, 3_600_000],
-  handOverMs: [5_000, 0, 3_600_000],
+  // The system has the default.
+  handOverMs: [undefined, 0, 3_600_000],
   rebalanceMs: [600_000, 0, 86_400_000],
   keyTtlMs: [86_400_000, 0, 100 * YEAR_MS],
   historyMs: [0, 0, Infinity],
@@ -80,7 +81,7 @@ export function checkNumericOption(option: NumericOption, value: number): number
 /** @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `SHAPE_MISSING`, `SHAPE_OUTDATED`. */
 export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   const { system, name, machine, version = 1, migrate, shapes, peers, store, host: isHost = true } = options;
-  const { host, transport } = internalsOf(system);
+  const { host, transport, handOver } = internalsOf(system);
   checkEntitiesName(name);
   checkVersions(options);
   checkSupported(machine);
@@ -123,7 +124,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     );
   const numbers = {} as Record<NumericOption, number>;
   for (const key of Object.keys(NUMBERS) as NumericOption[])
-    numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
+    numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0] ?? handOver.ms);
   warnOfUnknownNames(machine, options, host);
   warnOfUnfitStates(name, machine, host);
   if (isHost) compileHostedSteps(machine);
@@ -144,7 +145,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     actors,
     finishedChildren,
     startUp,
-    hasHandOverMs: options.handOverMs !== undefined,
+    hasHandOverMs: options.handOverMs !== undefined || handOver.isSet,
     transportAdvice: (store as { transportAdvice?: string } | undefined)?.transportAdvice ?? '',
     internals: internalsOf(system),
     clock,

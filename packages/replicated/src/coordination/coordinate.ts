@@ -127,9 +127,14 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
       .then(() => log.close());
     return closing;
   };
-  system.beforeShutdown(release);
+  const { handOver, beforeActors } = internalsOf(system);
+  system.beforeShutdown(() => {
+    expiry.close();
+    // The promises of singletons get the time of all actors.
+    return Promise.all([coordinator.close(), handOver.finishActors().then(release)]);
+  });
   // This node's actors send to singletons for as long as other work delays the shutdown.
-  internalsOf(system).beforeActors.add(closeRoutes);
+  beforeActors.add(closeRoutes);
   // A failed system releases nothing: the other nodes wait for its leases to expire.
   void system.closed.then(() => {
     routes.close();

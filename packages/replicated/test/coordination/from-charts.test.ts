@@ -5,7 +5,7 @@ import { fromAsk, fromRegistry, fromWatch, senderOf, sendToActor, singletonAddre
 import { createTestCluster, type LogEntry, type SpawnOptions } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { expect, it, onTestFinished } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, setup } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
 import { type Coordination, coordinate } from '../../src/coordination/coordinate.ts';
 
 const ONE = singletonAddress('one');
@@ -50,6 +50,20 @@ it('sendToActor reaches a singleton from a node that does not offer it, with its
   }
   await cluster.clock.advance(10_000);
   expect(taken).toEqual(Array.from({ length: 50 }, (_, text) => `${text} sender@c`));
+});
+
+it('a shutdown lets the promise of a singleton end before another node takes over', async () => {
+  const { cluster, coordinations } = await start();
+  const calls: string[] = [];
+  for (const node of ['a', 'b'] as const) {
+    const work = fromPromise(() => new Promise<void>((resolve) => cluster.clock.setTimer(resolve, 4_000)));
+    const note = (text: string) => () => calls.push(`${text} ${node}`);
+    const job = createMachine({ entry: note('start'), invoke: { src: work, onDone: { actions: note('end') } } });
+    await cluster.wait(coordinations.get(node)?.singleton('job', job));
+  }
+  await cluster.wait(cluster.nodes.a.shutdown());
+  await cluster.clock.advance(10_000);
+  expect(calls).toEqual(['start a', 'end a', 'start b', 'end b']);
 });
 
 it('fromWatch tells of the end of a singleton, and fromAsk waits for its successor', async () => {

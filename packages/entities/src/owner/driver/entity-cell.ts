@@ -98,7 +98,7 @@ export class EntityCell extends DrivenCell {
     return super.runEffects(step);
   }
 
-  actionPending(action: Promise<unknown>): void {
+  override actionPending(action: Promise<unknown>): void {
     this.#row.host.actions.add(action, this.#row.label);
   }
 

@@ -1,5 +1,4 @@
-import type { Clock } from '@synod/runtime';
-import { setTimerOrStandstill } from '../../shared/standstill.ts';
+import { allWithin } from '@synod/runtime/internal/hosting';
 import type { OwnerContext } from '../context.ts';
 import type { EntityQueue } from '../turn/entity-queue.ts';
 
@@ -9,54 +8,13 @@ import type { EntityQueue } from '../turn/entity-queue.ts';
  */
 const DRAIN_MS = 2_000;
 
-/** Waits for all of `work`, for at most `ms` milliseconds. */
-async function allWithin(clock: Clock, ms: number, work: readonly Promise<unknown>[]): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const timer = setTimerOrStandstill(clock, resolve, ms);
-    void Promise.all(work).then(() => resolve(timer.cancel()));
-  });
-}
-
-/** The async actions that run on a host. Nothing repeats one, and it may outlive its entity. */
-export class RunningActions {
-  readonly #context: OwnerContext;
-  /** The label of each action's entity. */
-  readonly #labels = new Map<Promise<unknown>, string>();
-
-  constructor(context: OwnerContext) {
-    this.#context = context;
-  }
-
-  add(action: Promise<unknown>, label: string): void {
-    const forget = () => this.#labels.delete(ended);
-    const ended: Promise<unknown> = action.then(forget, forget);
-    this.#labels.set(ended, label);
-  }
-
-  /** Waits for the actions that run now, for each at most once. */
-  async finish(): Promise<void> {
-    const due = [...this.#labels.keys()].filter((each) => !awaited.has(each));
-    for (const action of due) awaited.add(action);
-    if (due.length > 0) await allWithin(this.#context.clock, this.#context.handOverMs, due);
-  }
-
-  reportUnfinished(): void {
-    const { handOverMs, warn } = this.#context;
-    for (const label of new Set(this.#labels.values()))
-      warn(
-        'ENTITY_ACTION_UNFINISHED',
-        `An async action of ${label} has not ended within handOverMs (${handOverMs} ms). It is lost if the process ends.`,
-      );
-  }
-}
-
 /** The declared time of a promise that its app wants to have called only once, or 0. */
 function timeoutOf({ actors }: OwnerContext, promise: object): number {
   const { attempts, timeoutMs = 0 } = actors.get((promise as { src?: unknown }).src) ?? {};
   return attempts === 1 && Number.isFinite(timeoutMs) ? timeoutMs : 0;
 }
 
-/** The actions that a hand-over has waited for, and the promises that have outlasted its wait. */
+/** The promises that have outlasted a wait of a hand-over. */
 const awaited = new WeakSet<object>();
 
 /**
@@ -75,7 +33,7 @@ export async function finishPromises(
   const unfinished = new Set(busy);
   const finished = busy.map((queue) => queue.machine.settled(isDue).then(() => unfinished.delete(queue)));
   const { clock, handOverMs } = context;
-  if (finished.length > 0) await allWithin(clock, handOverMs, finished);
+  await allWithin(clock, handOverMs, finished);
   const isTimed = (promise: object) => isDue(promise) && timeoutOf(context, promise) > handOverMs;
   const timed = followsTimeouts ? [...due].filter(isTimed) : [];
   if (timed.length > 0) {

@@ -1,4 +1,5 @@
 import { isSynodError } from '@synod/protocol';
+import { type HandOverStage, RunningActions } from '@synod/runtime/internal/hosting';
 import type { Successor } from '@synod/statechart/internal/host';
 import { ChangeLog } from '../../changes/log.ts';
 import type { DueRow } from '../../contract/store.ts';
@@ -16,7 +17,7 @@ import type { CallWait } from '../driver/waits.ts';
 import { HostProgress } from '../host-progress.ts';
 import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
-import { finishPromises, RunningActions, unloadEntities } from './hand-over.ts';
+import { finishPromises, unloadEntities } from './hand-over.ts';
 import { LateEvents } from './late-events.ts';
 import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
@@ -67,7 +68,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
     this.lateEvents = new LateEvents(this, this.#active);
-    this.actions = new RunningActions(context);
+    this.actions = new RunningActions(context.clock, context.handOverMs, context.system.closed);
     this.progress = new HostProgress(this);
     this.unfit = new UnfitTally(context);
     this.callLog = new CallLog(context);
@@ -162,7 +163,7 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   /** One of the two waits of a hand-over. */
-  finishPromises(stage: 'first' | 'last', shards = this.shards, followsTimeouts = false): Promise<void> {
+  finishPromises(stage: HandOverStage, shards = this.shards, followsTimeouts = false): Promise<void> {
     if (stage === 'last') for (const shard of shards) this.#leaving.add(shard);
     return finishPromises(this.context, this.#active.inShards(shards), followsTimeouts);
   }

@@ -1,5 +1,5 @@
 import type { Clock } from '@synod/runtime';
-import { setTimerOrStandstill } from '../../shared/standstill.ts';
+import { setTimerOrStandstill } from '@synod/runtime/internal/hosting';
 
 /** The time between two updates of an entity that keeps changing, in milliseconds. */
 const INTERVAL_MS = 250;

@@ -1,4 +1,4 @@
-import { type Clock, systemClock, type Timer } from '@synod/runtime';
+import { type Clock, systemClock, type Timer } from './clock.ts';
 
 /** A virtual clock that has not moved for this many real milliseconds stands still. */
 const STANDSTILL_MS = 250;
