@@ -12,7 +12,7 @@ const within = <T>(name: string, work: () => T): T => scope.run({ name }, work);
 afterAll(() => scope.disable());
 
 /** Each call of the promise "work" notes `LABEL: CONTEXT` in `seen`. `elsewhere` has the contexts of all other code. */
-async function start(policy?: PromisePolicy, work: (label: string) => unknown = () => {}, inheritAsyncContext?: false) {
+async function start(policy?: PromisePolicy, work: (label: string) => unknown = () => {}, more = {}) {
   const test = new TestInstances();
   const seen = [] as string[];
   const elsewhere = new Set<unknown>();
@@ -55,7 +55,7 @@ async function start(policy?: PromisePolicy, work: (label: string) => unknown = 
     },
   };
   const machine = createMachine(config as never, { actors: { work: actor } });
-  const options = { inheritAsyncContext, ...(policy && { actors: { work: policy } }) };
+  const options = { ...more, ...(policy && { actors: { work: policy } }) };
   const open = (node: string, version = 1) =>
     within(`app ${node}`, () => test.open(node, machine, { ...options, version })) as Promise<Entities>;
   const jobs = await open('a', 2);
@@ -119,7 +119,7 @@ describe('the async context of a machine', () => {
   });
 });
 
-it('inheritAsyncContext may only be false', async () => {
-  await start(undefined, undefined, false);
-  await expect(start(undefined, undefined, true as never)).rejects.toThrow(/inheritAsyncContext.*remove it.*option by/);
+it.each([true, false])('says what to do about the removed option inheritAsyncContext: %s', async (value) => {
+  const started = start(undefined, undefined, { inheritAsyncContext: value });
+  await expect(started).rejects.toThrow(/inheritAsyncContext.*remove it.*option by/);
 });

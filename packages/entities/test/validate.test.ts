@@ -2,7 +2,7 @@ import { runInNewContext } from 'node:vm';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
-import { sendToEntity } from '../src/index.ts';
+import { sendToEntity, sqlSender } from '../src/index.ts';
 import { TestInstances } from './instances.ts';
 
 const machineWith = (schemas: unknown) =>
@@ -111,8 +111,9 @@ it.each([
   expect(await seen()).toEqual([]);
 });
 
-it('takes validate: true, and says what to do about validate: false', async () => {
-  await open(undefined, { validate: true });
-  const error = { code: 'ENTITY_INVALID', message: expect.stringContaining('schemas always apply') };
-  await expect(open(SCHEMAS, { validate: false })).rejects.toMatchObject(error);
+it.each([true, false])('says what to do about the removed option validate: %s', async (validate) => {
+  const error = { code: 'ENTITY_INVALID', message: expect.stringMatching(/remove it.*schemas always apply/) };
+  await expect(open(SCHEMAS, { validate })).rejects.toMatchObject(error);
+  const options = { name: 'till', machine: machineWith(SCHEMAS), version: 1, validate };
+  expect(() => sqlSender(options)).toThrow(expect.objectContaining(error));
 });

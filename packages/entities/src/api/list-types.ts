@@ -78,12 +78,6 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly cursor?: string;
 }
 
-/** The result of `list`. */
-export interface EntityList<TFields = EntityFields> extends AsyncGenerator<ListedEntity<TFields>, void> {
-  /** @deprecated It is never set, because a list is exact or fails. */
-  readonly incomplete?: true | undefined;
-}
-
 /** The numbers of entities that meet the conditions of `count`. */
 export interface EntityCounts {
   readonly total: number;
@@ -92,6 +86,4 @@ export interface EntityCounts {
   readonly statuses: Readonly<Record<EntityStatus, number>>;
   /** By the version of the machine. Rows of an early release count as `unknown`. */
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
-  /** @deprecated It is never set, because a count is exact or fails. */
-  readonly incomplete?: true;
 }

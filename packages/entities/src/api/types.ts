@@ -15,7 +15,7 @@ import type { EntityFields, EntityStore } from '../contract/store.ts';
 import type { FieldValues } from '../values/fields.ts';
 import type { EraseOptions, EraseResult } from './erase-types.ts';
 import type { HistoryRange, HistoryRecord } from './history-types.ts';
-import type { EntityCounts, EntityList, EntityListQuery } from './list-types.ts';
+import type { EntityCounts, EntityListQuery, ListedEntity } from './list-types.ts';
 import type { EntityProgress } from './progress.ts';
 import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
@@ -52,10 +52,6 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
    * the hosts' `fields`, `redact`, `historyMs` and `keepDoneMs`. Default true.
    */
   readonly host?: boolean | undefined;
-  /** It has no effect, because the machine's `schemas` always apply. */
-  readonly validate?: true | undefined;
-  /** It has no effect: the machine's code never sees the `AsyncLocalStorage` of a caller. */
-  readonly inheritAsyncContext?: false | undefined;
   /** Retries and limits for promises, by their names in `setup({ actors })`. */
   readonly actors?: Readonly<Record<string, PromisePolicy>> | undefined;
   /**
@@ -316,7 +312,7 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
    */
   get(id: string): Entity<TMachine>;
   /** Reads the store page by page, without loading the entities. */
-  list(query?: EntityListQuery<TMachine, TFields>): EntityList<TFields>;
+  list(query?: EntityListQuery<TMachine, TFields>): AsyncGenerator<ListedEntity<TFields>, void>;
   /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
   count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after' | 'trouble'>): Promise<EntityCounts>;
   /**

@@ -1,11 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
-import type { ArgumentSchemas } from '@synod/statechart/internal/host';
-import { checkVersions } from '@synod/statechart/internal/host';
+import { ArgumentSchemas, checkVersions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventFrom, EventObject, InputFrom } from 'xstate';
 import type { CreateArguments, Entities, EntitiesOptions, EntityWriteOptions } from '../api/types.ts';
 import { packMessageValues } from '../row/app-messages.ts';
-import { readSchemas } from '../settings/schemas.ts';
+import { refuseRemovedOptions } from '../settings/settings.ts';
 import { entityInvalidError, entityLabel, entityTooLargeError } from '../shared/errors.ts';
 import { SCHEMA_VERSION } from '../stores/postgres/version.ts';
 import { checkEntitiesName, checkEntityId, checkKey, checkSchemaName } from '../values/ids.ts';
@@ -50,7 +49,7 @@ export interface SqlSender<TMachine extends AnyStateMachine = AnyStateMachine> {
 
 /** The options that the hosts give to `entities`, and the `schema` of their store. */
 interface SqlSenderOptions<TMachine extends AnyStateMachine>
-  extends Pick<EntitiesOptions<TMachine>, 'name' | 'machine' | 'validate'> {
+  extends Pick<EntitiesOptions<TMachine>, 'name' | 'machine'> {
   /** The version of `machine`. It is 1 if the hosts give none. */
   readonly version: number;
   readonly schema?: string | undefined;
@@ -78,11 +77,12 @@ function receiverOf(kind: object): Receiver {
       'argument of sqlSender',
       'pass the awaited result of entities(), or { name, machine, version }',
     );
-  checkOptions('sqlSender', options, 'name machine version validate schema');
+  refuseRemovedOptions(options);
+  checkOptions('sqlSender', options, 'name machine version schema');
   checkEntitiesName(name);
   checkSchemaName(schema);
   checkVersions({ version });
-  return { name, version, schema, schemas: readSchemas(options) };
+  return { name, version, schema, schemas: ArgumentSchemas.of(machine, { code: 'ENTITY_INVALID' }) };
 }
 
 /** All parameters are text, because drivers and ORMs convert other types in different ways. */

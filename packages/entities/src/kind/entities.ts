@@ -27,7 +27,7 @@ import { EntityServer } from '../owner/shards/server.ts';
 import { openReloadable } from '../reload/handles.ts';
 import type { EntitiesInstance } from '../reload/kind.ts';
 import { registerHost } from '../reload/stale-hosts.ts';
-import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from '../settings/settings.ts';
+import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings, refuseRemovedOptions } from '../settings/settings.ts';
 import { checkSqlActors } from '../settings/sql-actors.ts';
 import { attached } from '../shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from '../shared/errors.ts';
@@ -63,6 +63,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
 ): Promise<EntitiesApi<TMachine, TFields>> {
   // An action may have built this machine.
   noteUsedMessage();
+  refuseRemovedOptions(options);
   checkNodeOptions('entities', options, ENTITIES_OPTIONS);
   const settings = readEntitySettings(options as EntitiesOptions);
   warnOfConflicts(settings);

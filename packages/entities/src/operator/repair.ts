@@ -7,7 +7,7 @@ import type { EntitiesOptions } from '../api/types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
 import type { Correction } from '../row/state.ts';
-import { ENTITIES_OPTIONS, readEntitySettings } from '../settings/settings.ts';
+import { ENTITIES_OPTIONS, readEntitySettings, refuseRemovedOptions } from '../settings/settings.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
 import { packArgument, packCaller, unpackBytes } from '../values/values.ts';
@@ -116,6 +116,7 @@ export async function resumeStored(
 /** Stores the migrations and fields that need no effect. `app` has the app's options of `entities`. */
 export async function migrateStored(kind: StoredKind, app: Omit<EntitiesOptions, 'system'>, options: RepairOptions) {
   const { name, access, opened } = kind;
+  refuseRemovedOptions(app);
   checkOptions('entities', app as EntitiesOptions, ENTITIES_OPTIONS);
   const settings = readEntitySettings({ ...app, system: access.system, peers: undefined, url: null });
   // The command's own system may have no storage, but the rows are in a database.

@@ -3,7 +3,7 @@ import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import {
-  type ArgumentSchemas,
+  ArgumentSchemas,
   checkShape,
   checkVersions,
   compileHostedSteps,
@@ -14,7 +14,6 @@ import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
 import { warnOfUnfitStates } from './machine-warnings.ts';
 import { readPromisePolicies } from './promise-policies.ts';
-import { readSchemas } from './schemas.ts';
 import { StartUp } from './start-up.ts';
 
 const YEAR_MS = 31_536_000_000;
@@ -90,12 +89,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   checkShape(machine, options, store !== undefined || !internalsOf(system).isInMemory);
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
   const { fields, redact = [] } = options;
-  if ((options.inheritAsyncContext ?? false) !== false)
-    throw entityInvalidError(
-      'option inheritAsyncContext',
-      "remove it, because a machine sees no caller's AsyncLocalStorage; pass such values in the event, or as the option by",
-    );
-  const schemas = readSchemas(options);
+  const schemas = ArgumentSchemas.of(machine, { code: 'ENTITY_INVALID' });
   const { finishedChildren = 'keep' } = options;
   if (finishedChildren !== 'keep' && finishedChildren !== 'drop')
     throw entityInvalidError('option finishedChildren', "use 'keep' or 'drop'");
@@ -158,5 +152,16 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate shapes uncheckedShape
-  fields redact validate actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs
-  timeoutMs finishedChildren inheritAsyncContext`;
+  fields redact actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs
+  timeoutMs finishedChildren`;
+
+const REMOVED_OPTIONS = {
+  validate: "the machine's schemas always apply; correct or remove those that must not",
+  inheritAsyncContext: "a machine sees no caller's AsyncLocalStorage; pass such values in the event, or as the option by",
+};
+
+/** Says more than the check for unknown options, so call it first. @throws SynodError `ENTITY_INVALID`. */
+export function refuseRemovedOptions(options: unknown): void {
+  for (const [name, reason] of Object.entries(REMOVED_OPTIONS))
+    if (Object(options)[name] !== undefined) throw entityInvalidError(`option ${name}`, `remove it, because ${reason}`);
+}

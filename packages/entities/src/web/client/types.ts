@@ -120,8 +120,6 @@ export interface LiveListState<TTypes extends ServedTypes = ServedTypes, TRow = 
   readonly count: number | undefined;
   /** Replaces `count` if there are more items than this number, which is 1,000. */
   readonly countExceeds?: number | undefined;
-  /** @deprecated It is never set, because a list is exact or has an `error`. */
-  readonly incomplete?: true | undefined;
   /** `live` while the items follow the changes of all users. */
   readonly connection: LiveEntityState['connection'];
   /** Why the list is missing, outdated or incomplete. */
