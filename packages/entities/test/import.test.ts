@@ -1,5 +1,7 @@
 /** @module-tag slow */
 
+import { fingerprintOf } from '@synod/statechart/internal';
+import { readKeys } from '@synod/statechart/internal/host';
 import { type StoredChange, type StoredMachineOptions, storedMachine } from '@synod/stored';
 import { describe, expect, it, vi } from 'vitest';
 import {
@@ -162,20 +164,45 @@ describe('createFrom', () => {
     expect(typed.context).toMatchObject(context);
   });
 
-  it('takes as many keys as a stored row holds, and refuses one of them with another event', async () => {
+  it.each([
+    [3, 14_600],
+    [2, 3_500],
+  ])('takes the keys of a full row of format %i, and refuses one with another event', async (format, count) => {
     const { test, order } = await begin();
     const { row, api } = storedRow(test, orderOf());
     await api.create('1');
     await api.send('1', ORDER);
     await api.send('1', { type: 'TIP' }, { key: 'tip' });
     const field = JSON.parse(Object(row.snapshot).synod);
-    const keys = Array.from({ length: 3_500 }, (_, at) => String(at).padEnd(36, '-'));
-    Object.assign(field.work, { keys, uses: keys.map(() => field.work.uses[0]) });
-    await test.settle(order.createFrom({ ...Object(row.snapshot), synod: JSON.stringify(field) }));
-    for (const key of [keys[0], keys.at(-1)]) {
-      expect((await test.settle(order.send({ type: 'TIP' }, { key }))).outcome).toMatchObject({ repeated: true });
-      await expect(test.settle(order.send(PAY, { key }))).rejects.toMatchObject({ code: 'KEY_REUSED' });
-    }
+    const keys = Array.from({ length: count }, (_, at) => String(at).padEnd(36, '-'));
+    const refused = { taken: false, guards: ['isOpen'] } as const;
+    const use = [1, fingerprintOf({ type: 'TIP' }) as string] as const;
+    const plain = { keys, uses: keys.map((_, at) => (at === 0 ? ([...use, refused] as const) : use)) };
+    field.work = format === 2 ? plain : readKeys(plain, 0);
+    await test.settle(order.createFrom({ ...Object(row.snapshot), synod: JSON.stringify({ ...field, format }) }));
+    await test.shutdown('a');
+    const restarted = (await test.open('a', orderOf())).get('1');
+    const tip = async (key?: string) => (await test.settle(restarted.send({ type: 'TIP' }, { key }))).outcome;
+    expect(await tip('new')).toEqual({ taken: true });
+    expect(await tip(keys[0])).toEqual({ ...refused, repeated: true });
+    expect(await tip(keys.at(-1))).toEqual({ taken: true, repeated: true });
+    await expect(test.settle(restarted.send(PAY, { key: keys[1] }))).rejects.toMatchObject({ code: 'KEY_REUSED' });
+  });
+
+  it('forgets the events of imported keys with an erasure, and the keys after keyTtlMs', async () => {
+    const machine = createMachine({ id: 'note', context: { text: 'hello' }, on: { SEE: { actions: assign({}) } } });
+    const { test, orders: notes } = await begin(machine, { keyTtlMs: MINUTE });
+    const { row, api } = storedRow(test, machine);
+    await api.create('1');
+    await api.send('1', { type: 'SEE', text: 'hello' }, { key: 'k' });
+    await test.settle(notes.get('1').createFrom(row.snapshot));
+    const see = async (key?: string) => (await test.settle(notes.get('1').send({ type: 'SEE' }, { key }))).outcome;
+    await expect(see('k')).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    await test.settle(notes.erase('1', { fields: ['text'] }));
+    expect(await see('k')).toEqual({ taken: true, repeated: true });
+    await test.clock.advance(MINUTE + 1);
+    await see();
+    expect(await see('k')).toEqual({ taken: true });
   });
 
   it('migrates a row, and keeps what a stored row has dropped, also on the way out', async () => {

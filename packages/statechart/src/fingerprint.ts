@@ -8,18 +8,25 @@ import { isBytes, isError, isMap, isPlainObject, isSet } from './realms.ts';
 /** A deeper value cannot be stored. The limit also ends the walk of a value that contains itself. */
 const MAX_DEPTH = 400;
 
+const NOTHING = 'undefined';
+
 /**
- * Returns 13 letters and digits that identify an event or a payload, or undefined if it holds a function, a symbol, an
- * instance of a class, or itself. These do not count: the order of fields and of the entries of Maps and Sets, fields
- * that are undefined or hidden, and all of an error but its name and message.
+ * Returns 13 letters and digits that identify an event or a payload, or undefined if it holds itself or is no data.
+ * An instance of a class counts as the result of its `toJSON`. Without one it counts as undefined, as do functions and
+ * symbols. These do not count: the order of fields and of the entries of Maps and Sets, fields that are undefined or
+ * hidden, and all of an error but its name and message.
  */
 export function fingerprintOf(value: unknown): string | undefined {
-  return unlessThrown(() => hashOfText(textOf(value, 0)));
+  const text = unlessThrown(() => textOf(value, 0));
+  return text === undefined || (text === NOTHING && value !== undefined) ? undefined : hashOfText(text);
 }
 
-/** Whether a request differs from the first one with its key. Without both fingerprints, it counts as a repetition. */
+/**
+ * Whether a request differs from the first one with its key. Without both fingerprints, it counts as a repetition.
+ * A row stores only the end of the first.
+ */
 export const isOtherRequest = (first: string | null | undefined, again: string | null | undefined): boolean =>
-  !!first && !!again && first !== again;
+  !!first && !!again && !again.endsWith(first);
 
 /**
  * Refuses a request that differs from the first one with its key. `subject` begins the message, and `outcome` is that
@@ -35,17 +42,22 @@ export const keyReusedError = (subject: string, outcome: unknown): SynodError =>
 function textOf(value: unknown, depth: number): string {
   if (typeof value === 'string') return `${value.length}"${value}`;
   if (typeof value === 'bigint') return `${value}n`;
-  if (typeof value === 'function' || typeof value === 'symbol' || depth > MAX_DEPTH) throw new TypeError('No data');
+  if (typeof value === 'function' || typeof value === 'symbol') return NOTHING;
+  if (depth > MAX_DEPTH) throw new TypeError('Too deep');
   return typeof value === 'object' && value !== null ? textOfObject(value, depth + 1) : String(value);
 }
 
 function textOfObject(value: object, depth: number): string {
   const textsOf = (items: Iterable<unknown>) => Array.from(items, (item) => textOf(item, depth));
   if (Array.isArray(value)) return `[${textsOf(value)}]`;
-  if (isPlainObject(value)) {
+  const { toJSON } = value as { toJSON?: unknown };
+  // Some libraries make their values as plain objects with methods.
+  if (isPlainObject(value) && !(typeof toJSON === 'function' && Object.keys(value).includes('toJSON'))) {
     let text = '';
-    for (const key of Object.keys(value).sort())
-      if (value[key] !== undefined) text += `${textOf(key, depth)}:${textOf(value[key], depth)},`;
+    for (const key of Object.keys(value).sort()) {
+      const field = textOf(value[key], depth);
+      if (field !== NOTHING) text += `${textOf(key, depth)}:${field},`;
+    }
     return `{${text}}`;
   }
   if (isDate(value)) return `Date(${value.getTime()})`;
@@ -53,7 +65,7 @@ function textOfObject(value: object, depth: number): string {
   if (isSet(value)) return `Set(${textsOf(value).sort()})`;
   if (isBytes(value)) return `Bytes(${value.join()})`;
   if (isError(value)) return `Error(${textsOf([value.name, value.message])})`;
-  throw new TypeError('No data');
+  return typeof toJSON === 'function' ? textOf(toJSON.call(value), depth) : NOTHING;
 }
 
 /**

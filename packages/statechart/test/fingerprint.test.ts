@@ -3,7 +3,22 @@ import { expect, it } from 'vitest';
 import { fingerprintOf, hashOfText, isOtherRequest, keyReusedError } from '../src/fingerprint.ts';
 import { withSender } from '../src/sender.ts';
 
+class Decimal {
+  readonly #digits: string;
+  constructor(digits: string) {
+    this.#digits = digits;
+  }
+  toJSON() {
+    return this.#digits;
+  }
+}
+
 it.each([
+  ['the identity of an instance', { sum: new Decimal('1.5') }, { sum: new Decimal('1.5') }],
+  ['a trip through JSON of an instance', { sum: new Decimal('1.5') }, { sum: '1.5' }],
+  ['what has no toJSON', { a: 1, reply() {}, tag: Symbol(), abort: new AbortController() }, { a: 1 }],
+  ['a hidden toJSON', Object.defineProperty({ a: 1 }, 'toJSON', { value: () => 2 }), { a: 1 }],
+  ['the toJSON of an error', Object.assign(new Error('down'), { toJSON: () => 2 }), new Error('down')],
   ['the order of fields', { a: 1, b: { c: 2, d: 3 } }, { b: { d: 3, c: 2 }, a: 1 }],
   ['an undefined field', { a: 1, b: undefined }, { a: 1 }],
   ['the order of a Set', new Set([1, 2]), new Set([2, 1])],
@@ -36,11 +51,22 @@ it('tells values apart that JSON or joined texts would confuse', () => {
   expect(new Set(values.map(fingerprintOf)).size).toBe(values.length);
 });
 
-it('has no fingerprint for a value that cannot be encoded', () => {
+it.each<[string, (n: number) => unknown]>([
+  ['an instance', (n) => new Decimal(`${n}.5`)],
+  ['a URL', (n) => new URL(`https://example.com/${n}`)],
+  ['a value of Temporal', (n) => Temporal.Instant.fromEpochMilliseconds(n)],
+  ['a plain object with methods', (n) => ({ add() {}, toJSON: () => n })],
+  ['the fields beside an instance without toJSON', (n) => ({ n, abort: new AbortController() })],
+])('compares %s', (_, make) => {
+  const [first, again, other] = [1, 1, 2].map((n) => fingerprintOf({ type: 'PAY', value: make(n) }));
+  expect([isOtherRequest(first, again), isOtherRequest(first, other)]).toEqual([false, true]);
+});
+
+it('has no fingerprint for a value that is no data, or holds itself', () => {
   const loop: Record<string, unknown> = {};
   Object.assign(loop, { left: loop, right: loop });
-  const values = [() => {}, Symbol(), new URL('https://example.com'), loop];
-  expect(values.map((value) => fingerprintOf({ type: 'PAY', value }))).toEqual(values.map(() => undefined));
+  const values = [() => {}, Symbol(), new AbortController(), loop, { toJSON: () => JSON.parse('{') }];
+  expect(values.map(fingerprintOf)).toEqual(values.map(() => undefined));
 });
 
 it('keeps the fingerprints that rows have stored', () => {

@@ -28,7 +28,7 @@ export const needsEntitiesError = (name: string, what: string): SynodError =>
 export const keysFullError = (name: string, count: number): SynodError =>
   new SynodError(
     'STORED_KEYS_FULL',
-    `"${name}" has not taken the event, because it remembers ${count} keys of the last day, and has no room for another. Try again later, or use entities from synod/entities.`,
+    `"${name}" has not taken the event, because it remembers ${count} keys of the last four days, and has no room for another. Try again later, or use entities from synod/entities.`,
   );
 
 export const falseAfterWriteError = (name: string): SynodError =>

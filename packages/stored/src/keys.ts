@@ -1,78 +1,91 @@
 import { isOtherRequest, keyReusedError } from '@synod/statechart/internal';
-import type { EventOutcome } from '@synod/statechart/internal/host';
+import {
+  addKey,
+  type EventOutcome,
+  findKey,
+  type HashedKeys,
+  hashOfEntry,
+  hashOfKey,
+  KEY_ENTRY_LENGTH,
+  type KeysRecord,
+  readKeys,
+} from '@synod/statechart/internal/host';
 import { keysFullError } from './errors.ts';
 
-const DAY_SECONDS = 86_400;
+export type { KeysRecord };
+
+const HOUR_MS = 3_600_000;
+
+/** Providers repeat a webhook for three days. */
+const KEPT_HOURS = 4 * 24;
 
 /** The latest keys stay, however old they are. */
 const LASTING_KEYS = 20;
 
-/** The most bytes that the keys of a row may take. A UUID takes about 70, with its use. */
+/** The most bytes that the keys of a row may take. That is 14,600 keys, or 3,600 in a day. */
 const MAX_BYTES = 250_000;
 
-const USE_BYTES = 35;
-
-/**
- * When a key was first used, in seconds since 1970, and with which event. The outcome may be left out if it is `taken`.
- * `failure` is the code with which the call has failed after its step was stored.
- */
-type Use = readonly [second: number, fingerprint: string | null, outcome?: EventOutcome, failure?: string];
-
-export interface KeysRecord {
-  /** The idempotency keys, the oldest first. */
-  readonly keys?: readonly string[] | undefined;
-  /** The use of each key. Format 1 lacks it. */
-  readonly uses?: readonly Use[] | undefined;
-}
-
-const secondOf = (now: number): number => Math.ceil(now / 1_000);
+/** The bytes that an hour takes besides its entries. */
+const HOUR_BYTES = 16;
 
 /** The idempotency keys that a row remembers. */
 export class Keys {
-  readonly #keys: string[];
-  readonly #uses: Use[];
+  readonly #keys: HashedKeys;
   readonly #now: number;
 
-  /** A key of unknown age gets a whole day. */
-  constructor({ keys = [], uses }: KeysRecord, now: number) {
-    const all = uses ?? keys.map((): Use => [secondOf(now), null]);
-    const isKept = ([second]: Use, at: number) =>
-      secondOf(now) <= second + DAY_SECONDS || at >= all.length - LASTING_KEYS;
-    const first = all.findIndex(isKept);
-    this.#keys = keys.slice(first);
-    this.#uses = all.slice(first);
+  constructor(record: KeysRecord, now: number) {
+    this.#keys = readKeys(record, now);
     this.#now = now;
+    this.#expire();
   }
 
   /** The outcome of the first event with this key, if there was one. @throws SynodError `KEY_REUSED`. */
   outcomeOf(name: string, key: string, fingerprint: string | undefined): EventOutcome | undefined {
-    const use = this.#uses[this.#keys.indexOf(key)];
-    if (!use) return undefined;
-    const [, first, outcome = { taken: true }] = use;
-    if (isOtherRequest(first, fingerprint)) throw keyReusedError(`"${name}"`, outcome);
-    return outcome;
+    const first = findKey(this.#keys, key);
+    if (first && isOtherRequest(first.fingerprint, fingerprint)) throw keyReusedError(`"${name}"`, first.outcome);
+    return first?.outcome;
   }
 
   failureOf(key: string): string | undefined {
-    return this.#uses[this.#keys.indexOf(key)]?.[3];
+    return findKey(this.#keys, key)?.failure;
   }
 
   fail(key: string, code: string): void {
-    const at = this.#keys.indexOf(key);
-    const use = this.#uses[at];
-    if (use) this.#uses[at] = [use[0], use[1], use[2] ?? { taken: true }, code];
+    const use = findKey(this.#keys, key);
+    if (use) this.#keys.keyNotes[hashOfKey(key)] = [use.outcome, code];
   }
 
   /** @throws SynodError `STORED_KEYS_FULL`. */
   add(name: string, key: string, fingerprint: string | undefined, outcome: EventOutcome): void {
-    const bytes = this.#keys.reduce((sum, { length }) => sum + length + USE_BYTES, key.length + USE_BYTES);
-    if (bytes > MAX_BYTES) throw keysFullError(name, this.#keys.length);
-    const use = [secondOf(this.#now), fingerprint ?? null] as const;
-    this.#keys.push(key);
-    this.#uses.push(outcome.taken ? use : [...use, outcome]);
+    const { keyHashes, keyNotes } = this.#keys;
+    const length = this.#length;
+    // The field `synod` is JSON within JSON.
+    const noteBytes = JSON.stringify(JSON.stringify(keyNotes)).length;
+    if (length + KEY_ENTRY_LENGTH + Object.keys(keyHashes).length * HOUR_BYTES + noteBytes > MAX_BYTES)
+      throw keysFullError(name, length / KEY_ENTRY_LENGTH);
+    addKey(this.#keys, key, this.#now, { fingerprint, outcome, failure: undefined });
   }
 
   toRecord(): KeysRecord {
-    return this.#keys.length > 0 ? { keys: this.#keys, uses: this.#uses } : {};
+    const { keyHashes, keyNotes } = this.#keys;
+    return { ...(this.#length > 0 && { keyHashes }), ...(Object.keys(keyNotes).length > 0 && { keyNotes }) };
+  }
+
+  get #length(): number {
+    return Object.values(this.#keys.keyHashes).reduce((sum, { length }) => sum + length, 0);
+  }
+
+  /** The expired keys that are among the latest move to hour 0. */
+  #expire(): void {
+    const { keyHashes, keyNotes } = this.#keys;
+    let expired = '';
+    for (const hour of Object.keys(keyHashes).map(Number)) {
+      if (this.#now <= (hour + KEPT_HOURS) * HOUR_MS) break;
+      expired += keyHashes[hour];
+      delete keyHashes[hour];
+    }
+    const end = Math.min(expired.length, expired.length + this.#length - LASTING_KEYS * KEY_ENTRY_LENGTH);
+    if (expired && end < expired.length) keyHashes[0] = expired.slice(Math.max(end, 0));
+    for (let at = 0; at < end; at += KEY_ENTRY_LENGTH) delete keyNotes[hashOfEntry(expired, at)];
   }
 }

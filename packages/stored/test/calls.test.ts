@@ -3,7 +3,8 @@ import { asAssign } from '@synod/protocol';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
 import { type StoredChange, type StoredMachineOptions, storedMachine } from '../src/index.ts';
-import { Table } from './rows.ts';
+import { Keys } from '../src/keys.ts';
+import { START, Table } from './rows.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -198,29 +199,60 @@ describe('a save that writes and returns false', () => {
 });
 
 describe('a key', () => {
-  it('is remembered for a day, and after that while it is among the last 20', async () => {
+  it('is remembered for four days, and after that while it is among the last 20', async () => {
     const { table, stored } = await created();
     const isRepeat = async (key: string) => (await stored.send('1', { type: 'TOUCH' }, { key })).isRepeat;
     for (let at = 0; at < 100; at++) await isRepeat(`k${at}`);
-    table.now += DAY;
+    table.now += 4 * DAY;
     expect(await isRepeat('k0')).toBe(true);
-    table.now += 1_000;
+    table.now += HOUR;
     expect([await isRepeat('k80'), await isRepeat('k79')]).toEqual([true, false]);
-    expect(JSON.parse(table.snapshotOf('1').synod).work.keys.length).toBeLessThan(22);
+    expect(JSON.parse(table.snapshotOf('1').synod).work.keyHashes[0]).toHaveLength(20 * 17);
   });
 
-  it('is refused by a row that has no room for it, until older ones expire', { tags: 'exhaustive' }, async () => {
+  it('keeps its outcome and its failure for as long as it stays', () => {
+    const refused = { taken: false, guards: ['isOpen'] } as const;
+    const first = new Keys({}, START);
+    first.add('1', 'refused', undefined, refused);
+    first.add('1', 'failed', undefined, { taken: true });
+    first.fail('failed', 'EVENT_REFUSED');
+    const late = new Keys(first.toRecord(), START + 5 * DAY);
+    expect([late.outcomeOf('1', 'refused', 'any'), late.failureOf('failed')]).toEqual([refused, 'EVENT_REFUSED']);
+    for (let at = 0; at < 20; at++) late.add('1', `${at}`, undefined, { taken: true });
+    expect(Object.keys(new Keys(late.toRecord(), START + 5 * DAY).toRecord())).toEqual(['keyHashes']);
+  });
+
+  it('is one of 3,500 that a row takes each day, in 250 kB', () => {
+    const keyAt = (at: number) => String(at).padEnd(256, '-');
+    const perHour = Math.ceil(3_500 / 24);
+    let record = {};
+    for (let hour = 0; hour < 5 * 24; hour++) {
+      const keys = new Keys(record, START + hour * HOUR + 1);
+      for (let at = 0; at < perHour; at++) keys.add('1', keyAt(hour * perHour + at), undefined, { taken: true });
+      record = keys.toRecord();
+    }
+    expect(JSON.stringify(JSON.stringify(record)).length).toBeLessThan(250_000);
+    const keys = new Keys(record, START + 5 * DAY);
+    const isKnown = (hour: number) => !!keys.outcomeOf('1', keyAt(hour * perHour), undefined);
+    expect([22, 24, 119, 120].map(isKnown)).toEqual([false, true, true, false]);
+  });
+
+  it('is refused by a row that has no room for it, until older ones expire', async () => {
     const { table, stored } = await created();
     const touch = (at: number) => stored.send('1', { type: 'TOUCH' }, { key: String(at).padEnd(256) });
-    let count = 0;
+    let count = 14_690;
+    const keys = new Keys({}, table.now);
+    for (let at = 0; at < count; at++) keys.add('1', String(at).padEnd(256), undefined, { taken: true });
+    const snapshot = table.snapshotOf('1');
+    table.put('1', { ...snapshot, synod: JSON.stringify({ ...JSON.parse(snapshot.synod), work: keys.toRecord() }) });
     const fill = async () => {
-      for (; count < 2_000; count++, table.changes.length = 0) await touch(count);
+      for (; count < 15_000; count++) await touch(count);
     };
     await expect(fill()).rejects.toMatchObject({ code: 'STORED_KEYS_FULL', definite: true });
     expect(table.rows.get('1')?.json?.length).toBeLessThan(260_000);
     expect((await touch(0)).isRepeat).toBe(true);
     expect((await stored.send('1', note('without a key'))).outcome.taken).toBe(true);
-    table.now += DAY + 1_000;
+    table.now += 4 * DAY + HOUR;
     expect((await touch(count)).outcome.taken).toBe(true);
   });
 
@@ -234,12 +266,25 @@ describe('a key', () => {
     expect(notes()).toHaveLength(1);
   });
 
-  it('decides alone if one of its events cannot be encoded', async () => {
+  it('compares an instance by toJSON, and ignores only what has none', async () => {
     const { stored, notes } = await created();
-    await stored.send('1', { ...note(1), reply() {} }, { key: 'a' });
+    const send = (text: number, page: string) =>
+      stored.send('1', { ...note(text), url: new URL(page, 'https://example.com'), reply() {} }, { key: 'k' });
+    await send(1, 'a');
+    expect((await send(1, 'a')).isRepeat).toBe(true);
+    await expect(send(1, 'b')).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    await expect(send(2, 'a')).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    expect(notes()).toEqual([1]);
+  });
+
+  it('decides alone if one of its events holds itself', async () => {
+    const { stored, notes } = await created();
+    const loop: unknown[] = [];
+    loop.push(loop);
+    await stored.send('1', { ...note(1), loop }, { key: 'a' });
     await stored.send('1', note(2), { key: 'b' });
     await stored.send('1', note(3), { key: 'a' });
-    await stored.send('1', { ...note(4), reply() {} }, { key: 'b' });
+    await stored.send('1', { ...note(4), loop }, { key: 'b' });
     expect(notes()).toEqual([1, 2]);
   });
 });

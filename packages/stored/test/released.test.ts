@@ -192,17 +192,35 @@ it.for(releasesFrom('0.9.0'))('a snapshot of format 2 from $version keeps what J
   expect(table.errors).toEqual([]);
 });
 
-it(`a process of ${LAST_RELEASE.version} shares a row and its keys with this release`, NEEDS_LAST_BUILD, async () => {
-  const table = new Table();
-  const processes = [table.open(basket), await openWith(LAST_RELEASE, table)];
-  const add = (at: number, item: number) => processes[at % 2].send('1', { type: 'ADD', item }, { key: `${item}` });
-  await processes[0].create('1');
-  for (const item of [1, 2, 3]) {
-    expect(await add(item, item)).toMatchObject({ isRepeat: false });
-    expect(await add(item + 1, item)).toMatchObject({ isRepeat: true });
+describe(`a process of ${LAST_RELEASE.version}`, NEEDS_LAST_BUILD, () => {
+  async function open() {
+    const table = new Table();
+    const [current, old] = [table.open(basket), await openWith(LAST_RELEASE, table)];
+    await old.create('1');
+    return { table, current, old };
   }
-  for (const each of processes) expect((await each.get('1')).snapshot.context.items).toEqual([1, 2, 3]);
-  expect(table.errors).toEqual([]);
+
+  it('shares a row without keys with this release', async () => {
+    const { table, current, old } = await open();
+    for (const [item, each] of [current, old, current].entries()) await each.send('1', { type: 'ADD', item });
+    for (const each of [current, old]) expect((await each.get('1')).snapshot.context.items).toEqual([0, 1, 2]);
+    expect(table.errors).toEqual([]);
+  });
+
+  it('hands its keys over, and then refuses the row, whose hashes it would drop', async () => {
+    const { table, current, old } = await open();
+    const events = [
+      { type: 'ADD', item: 1, at: new Date(5), bytes: Buffer.of(1), error: new Error('down') },
+      { type: 'ADD', item: 2, url: new URL('https://example.com'), reply() {} },
+    ];
+    for (const [at, event] of events.entries()) await old.send('1', event, { key: `${at}` });
+    await current.send('1', { type: 'ADD', item: 3 }, { key: 'new' });
+    table.now += 72 * HOUR;
+    for (const [at, event] of events.entries())
+      expect(await current.send('1', event, { key: `${at}` })).toMatchObject({ isRepeat: true });
+    const refusal = { code: 'SNAPSHOT_INVALID', message: expect.stringContaining('upgrade Synod') };
+    await expect(old.send('1', { type: 'ADD', item: 3 }, { key: 'new' })).rejects.toMatchObject(refusal);
+  });
 });
 
 describe('a row of 0.9.0 that has slept since its machine gained a field', () => {

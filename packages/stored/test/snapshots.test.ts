@@ -265,7 +265,7 @@ describe('the values of a context', () => {
     ['JSON.parse', '{"value":"a"}'],
     ['"value"', { state: 'a' }],
     ['damaged', { value: {}, synod: '{"form' }],
-    ['upgrade Synod', { value: {}, synod: '{"format":3,"version":1}' }],
+    ['upgrade Synod', { value: {}, synod: '{"format":4,"version":1}' }],
     ['context.url is an instance of URL', { value: {}, context: { url: new URL('https://example.com') } }],
   ])('are not read from an unfit snapshot: %s', async (reason, snapshot) => {
     const stored = new Table().open(machine, { load: () => ({ snapshot, revision: 1 }) });

@@ -101,7 +101,7 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly handOverMs?: number | undefined;
   /** How long a host that stays up keeps a shard for its running promises, in milliseconds. Default: ten minutes. */
   readonly rebalanceMs?: number | undefined;
-  /** The least time for which the key of a request is remembered, in milliseconds. Default: one day. */
+  /** The least time for which the key of a request is remembered, in milliseconds. Default: four days. */
   readonly keyTtlMs?: number | undefined;
   /** The number of shards of a new store, at most 4,096. An existing store keeps its own. Default 256. */
   readonly shards?: number | undefined;

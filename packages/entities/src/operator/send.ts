@@ -8,7 +8,7 @@ import { reusedKeyError } from '../owner/step/used-keys.ts';
 import { requestFingerprintOf } from '../requests/fingerprints.ts';
 import { APP, messageOfInboxRow } from '../row/app-messages.ts';
 import { resentContent, resentRecordOf } from '../row/kept.ts';
-import { type KeyReceipt, type OutboxMessage, stateIfReadable } from '../row/state.ts';
+import { type KeyReceipt, type OutboxMessage, receiptIn, stateIfReadable } from '../row/state.ts';
 import { entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import { checkEntityId, checkKey, idOfRow, KEPT_PREFIX, keptRowId, receiptRowId, rowIdOf } from '../values/ids.ts';
 import { packArgument, packBytes, packCaller, unpackArgument } from '../values/values.ts';
@@ -78,7 +78,8 @@ async function queueOf(kind: StoredKind): Promise<Queue> {
 
 /** A receipt only moves from the entity's row to one of its own, so the rows are read in that order. */
 async function receiptOf({ table }: StoredKind, id: string, key: string): Promise<KeyUse | undefined> {
-  const inline = stateIfReadable(await table.load(rowIdOf(id)))?.receipts.find((each) => each.key === `k${key}`);
+  const state = stateIfReadable(await table.load(rowIdOf(id)));
+  const inline = state && receiptIn(state, `k${key}`);
   const own = inline ? undefined : await table.load(receiptRowId(rowIdOf(id), `k${key}`));
   // A damaged receipt still shows that its key was used.
   return inline ?? (own && (stateIfReadable(own)?.receipts[0] ?? {}));

@@ -4,6 +4,7 @@ import {
   type ActorRecord,
   type DroppedFields,
   fromPersistedSnapshot,
+  type KeysRecord,
   type SnapshotContent,
   toPersistedSnapshot,
 } from '@synod/statechart/internal/host';
@@ -11,7 +12,6 @@ import type { CreateFromOptions } from '../api/types.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
 import { MAX_VALUE_BYTES } from '../values/values.ts';
-import type { RequestFingerprint } from './fingerprints.ts';
 
 // The snapshot of a `createFrom` on its way to the owner. It travels as JSON, which keeps all text as it is.
 
@@ -21,7 +21,7 @@ export interface ImportedSnapshot {
   readonly dropped: readonly DroppedFields[] | undefined;
   readonly enteredAt: number | undefined;
   /** The keys that a stored machine remembers. */
-  readonly keys: readonly { readonly key: string; readonly fingerprint?: RequestFingerprint }[];
+  readonly keys: KeysRecord;
 }
 
 interface PackedImport {
@@ -33,11 +33,9 @@ interface PackedImport {
 }
 
 /** The parts of the work of `synod/stored` that concern an import. */
-interface StoredWork {
+interface StoredWork extends KeysRecord {
   readonly runs?: readonly { readonly error?: string; readonly result?: unknown }[];
   readonly failedTimers?: readonly unknown[];
-  readonly keys?: readonly string[];
-  readonly uses?: readonly (readonly [second: number, fingerprint: string | null])[];
 }
 
 function timeOf(enteredAt: CreateFromOptions['enteredAt']): number | undefined {
@@ -100,9 +98,5 @@ export function unpackImport({ name, machine, version }: EntitySettings, label: 
       `The snapshot of ${label} has no field "synod", and its host has version ${version} of the machine; pass the version that has written it as plainVersion.`,
     );
   const restorable = isPlain ? { ...record, plain: { enteredAt } } : record;
-  const keys = (work?.keys ?? []).map((key, at) => {
-    const hash = work?.uses?.[at]?.[1];
-    return hash ? { key, fingerprint: [hash, record.machineVersion ?? 1] as const } : { key };
-  });
-  return { record: restorable, dropped, enteredAt, keys } satisfies ImportedSnapshot;
+  return { record: restorable, dropped, enteredAt, keys: work ?? {} } satisfies ImportedSnapshot;
 }

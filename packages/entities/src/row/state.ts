@@ -1,4 +1,4 @@
-import { type ActorRecord, leafPathsOf } from '@synod/statechart/internal/host';
+import { type ActorRecord, findKey, type HashedKeys, leafPathsOf } from '@synod/statechart/internal/host';
 import type { StateValue } from 'xstate';
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
@@ -106,6 +106,13 @@ export interface KeyReceipt {
   readonly fingerprint?: RequestFingerprint;
 }
 
+/** The keys that an entity has taken over from a row. They are too many for a receipt each, and are only hashes. */
+export interface ImportedKeys extends HashedKeys {
+  /** The version of the machine that has written the row. */
+  readonly version: number;
+  readonly until: number;
+}
+
 /** The requests of one instance that it may still repeat. */
 export interface CallerRecord {
   readonly caller: string;
@@ -176,6 +183,8 @@ export interface EntityState {
   readonly outbox: readonly OutboxMessage[];
   /** The latest receipts. They outlast a deletion. */
   readonly receipts: readonly KeyReceipt[];
+  /** They outlast a deletion too. The first write after `until` removes them. */
+  readonly importedKeys?: ImportedKeys | undefined;
   /** Whether older receipts may have rows of their own. It stays set for as long as the row exists. */
   readonly hasSpilled: boolean;
   /** One record for each instance. The caller of the latest request is last. */
@@ -277,6 +286,16 @@ export function stateIfReadable(row: Pick<EntityRow, 'data'> | undefined): RowCo
   } catch {
     return undefined;
   }
+}
+
+/** The receipt for a key, if it is in this row. The keys of apps begin with "k". */
+export function receiptIn({ receipts, importedKeys }: EntityState, key: string): KeyReceipt | undefined {
+  const receipt = receipts.find((each) => each.key === key);
+  const use = !receipt && importedKeys && key.startsWith('k') && findKey(importedKeys, key.slice(1));
+  if (!use) return receipt;
+  const { fingerprint, outcome } = use;
+  const compared = fingerprint && { fingerprint: [fingerprint, importedKeys.version] as const };
+  return { key, outcome: outcome.taken || outcome.guards, ...compared };
 }
 
 /** The version of the machine that has stored a record, or 0 without one. */

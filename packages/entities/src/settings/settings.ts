@@ -29,7 +29,7 @@ const NUMBERS = {
   // The system has the default.
   handOverMs: [undefined, 0, 3_600_000],
   rebalanceMs: [600_000, 0, 86_400_000],
-  keyTtlMs: [86_400_000, 0, 100 * YEAR_MS],
+  keyTtlMs: [4 * 86_400_000, 0, 100 * YEAR_MS],
   historyMs: [0, 0, Infinity],
   keepDoneMs: [Infinity, 0, Infinity],
   shards: [256, 1, 4_096],

@@ -39,6 +39,17 @@ export {
   type SnapshotContent,
   toPersistedSnapshot,
 } from './json-snapshot.ts';
+export {
+  addKey,
+  findKey,
+  type HashedKeys,
+  hashOfEntry,
+  hashOfKey,
+  KEY_ENTRY_LENGTH,
+  type KeysRecord,
+  readKeys,
+  withoutFingerprints,
+} from './key-hashes.ts';
 export type { MatchesShape } from './matches-shape.ts';
 export {
   changesValues,

@@ -13,8 +13,11 @@ import type { Fields } from './storable.ts';
 /**
  * The format of the field `synod`. It may gain optional fields.
  * Format 1 needs no conversion: its errors are whole in the snapshot, as the decoder takes them.
+ * Format 3 has hashes in place of a row's keys, which an earlier release would drop. A snapshot without keys has
+ * format 2, so that the processes of 0.9.0 can still share its row.
  */
-const FORMAT = 2;
+const FORMAT = 3;
+const FORMAT_WITHOUT_KEYS = 2;
 
 /** XState's persisted snapshot, with its timers and its version in the field `synod`. */
 export type PersistedSnapshot = Snapshot<unknown> & {
@@ -34,7 +37,7 @@ export interface SnapshotContent<Work = unknown> {
 export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
   const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed } = record;
   const content = {
-    format: FORMAT,
+    format: Object(work).keyHashes ? FORMAT : FORMAT_WITHOUT_KEYS,
     version: machineVersion,
     timers: timers.length > 0 ? timers : undefined,
     fired,

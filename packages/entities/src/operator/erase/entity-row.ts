@@ -1,3 +1,4 @@
+import { withoutFingerprints } from '@synod/statechart/internal/host';
 import { randomKey } from '@synod/runtime';
 import type { EntityRow } from '../../contract/store.ts';
 import { appendRecord } from '../../history/append.ts';
@@ -42,6 +43,7 @@ export function erasedRow(row: EntityRow, before: RowContent, eraser: Eraser, no
   // The hash of an event would confirm a guess at its values.
   const receipts = erased.receipts.map(({ fingerprint: _, ...receipt }) => receipt);
   const draft = { ...erased, ...withNewRuns(erased), receipts, revision, erasedAt: revision };
+  if (draft.importedKeys) draft.importedKeys = withoutFingerprints(draft.importedKeys);
   stampTimes(draft, before, now, false);
   const { actor, history: mark } = draft;
   const status = entityStatusOf(draft);

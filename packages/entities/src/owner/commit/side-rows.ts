@@ -1,5 +1,5 @@
 import type { EntityOperation } from '../../requests/requests.ts';
-import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, stateIfReadable } from '../../row/state.ts';
+import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, receiptIn, stateIfReadable } from '../../row/state.ts';
 import { receiptRowId } from '../../values/ids.ts';
 import { packBytes } from '../../values/values.ts';
 import type { RowView } from '../context.ts';
@@ -42,7 +42,7 @@ async function replaceSideRow(row: RowView, id: string, content: RowContent, rev
 /** The receipt of a message can outlive its entity's row, so it is always looked up. */
 export async function findReceipt(row: RowView, { key, sender }: EntityOperation): Promise<KeyReceipt | undefined> {
   if (key === undefined) return undefined;
-  const inline = row.state.receipts.find((each) => each.key === key);
+  const inline = receiptIn(row.state, key);
   if (inline || !(row.state.hasSpilled || sender)) return inline;
   const content = stateIfReadable(await row.host.context.table.load(receiptRowId(row.id, key)));
   // A damaged receipt still shows that its key was used.

@@ -1,5 +1,5 @@
 import type { ActorStep, JournalReceipt } from '@synod/runtime/internal/hosting';
-import type { ActorRecord, DroppedFields } from '@synod/statechart/internal/host';
+import { type ActorRecord, type DroppedFields, readKeys } from '@synod/statechart/internal/host';
 import { withoutRecords } from '../../history/expire.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import type { ImportedSnapshot } from '../../requests/imports.ts';
@@ -106,6 +106,7 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   const step = new RowStep(row, effects);
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
+  if (draft.importedKeys && draft.importedKeys.until < now) draft.importedKeys = undefined;
   if (draft.loops && !draft.actor) draft.loops = undefined;
   const { version } = row.host.context;
   if (version > 1 && draft.readable?.[0] !== version && versionOf(draft.actor) === version)
@@ -136,12 +137,14 @@ export const addsWork = ({ actor, isBusy }: EntityState, step: ActorStep): boole
   step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));
 
 /** Adds what an imported snapshot has beside its machine. Without `isUnmoved`, its first step has left its states. */
-function markImport(draft: EntityDraft, { enteredAt, keys }: ImportedSnapshot, isUnmoved: boolean, now: number): void {
+function markImport(row: RowView, draft: EntityDraft, imported: ImportedSnapshot, isUnmoved: boolean, now: number) {
+  const { record, enteredAt } = imported;
   draft.importedAfter = draft.deletedAt ?? 0;
   if (enteredAt !== undefined && isUnmoved)
     draft.enteredAt = draft.enteredAt?.map(() => Math.floor(Math.min(enteredAt, now)));
-  // A stored machine remembers only the keys of events that it has taken.
-  draft.receipts = [...draft.receipts, ...keys.map((use) => ({ ...use, key: `k${use.key}`, outcome: true as const }))];
+  const keys = readKeys(imported.keys, now);
+  if (Object.keys(keys.keyHashes).length > 0)
+    draft.importedKeys = { ...keys, version: versionOf(record), until: now + row.host.context.keyTtlMs };
 }
 
 /** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`, `ENTITY_INVALID`. */
@@ -162,7 +165,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
   stampTimes(state, origin, now, isChange && !effects.isRestore, row.host.context, row.id);
-  if (cause?.imported && !before.actor) markImport(state, cause.imported, effects.isRestore, now);
+  if (cause?.imported && !before.actor) markImport(row, state, cause.imported, effects.isRestore, now);
   // The step of a refused event also stores what a restore or a migration has changed.
   const isSame = !isChange && !effects.isRestore && createPatch(before.actor, state.actor, true) === undefined;
   if (isSame) state.sameRevisions = sameRevisionsAt(state.revision, before);

@@ -51,7 +51,7 @@ export function warnOfEarlierEntity({ warn }: EntitySettings, label: string, { u
  * must not replace it: the new entity would ignore their events.
  */
 export function reservationOf({ keyTtlMs }: EntitySettings, state: EntityState): EntityState['reservation'] {
-  const hasKeys = state.hasSpilled || state.receipts.some(({ key }) => key.startsWith('k'));
+  const hasKeys = state.hasSpilled || !!state.importedKeys || state.receipts.some(({ key }) => key.startsWith('k'));
   const refusedUntil = state.reservation?.deletedAt === NOT_DELETED ? state.reservation.until : 0;
   const until = Math.max(hasKeys ? (state.updatedAt ?? 0) + keyTtlMs : 0, refusedUntil);
   return until > 0 ? { deletedAt: state.revision + 1, until } : undefined;
