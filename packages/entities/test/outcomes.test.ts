@@ -99,7 +99,9 @@ describe('the outcome of an event', () => {
     const remote = (await test.open('b', claim)).get('1');
     await test.clock.advance(2_000);
     if (fault !== 'none') test.deliveries = ({ to }) => (to.endsWith('@b') ? [] : [1]);
-    const sent = Promise.all(['clerk', 'manager', 'manager'].map((by) => remote.send(APPROVE, { by })));
+    const sent = Promise.all(
+      ['clerk', 'manager', 'manager'].map((by, at) => remote.send(APPROVE, { by, key: `${at}` })),
+    );
     await test.clock.advance(500);
     if (fault === 'failover') await test.kill('a');
     test.deliveries = () => [1];
@@ -113,11 +115,109 @@ describe('the outcome of an event', () => {
       await test.settle(entity.send(APPROVE, { by, key: `${by}` }));
     await test.shutdown('a');
     const again = (await test.open('a', claim, { version: 2 })).get('1');
-    expect(await test.settle(again.send(APPROVE, { key: 'clerk' }))).toMatchObject({
-      value: 'approved',
-      outcome: REFUSED,
-    });
+    expect((await test.settle(again.send(APPROVE, { key: 'clerk' }))).outcome).toEqual(UNHANDLED);
     expect((await test.settle(again.send(APPROVE, { key: 'manager' }))).outcome).toEqual({ ...TAKEN, repeated: true });
+  });
+});
+
+it('a creation is taken, and getOrCreate says whether it has found its entity', async () => {
+  const test = new TestInstances();
+  const claims = await test.open('a', claim);
+  const calls = [
+    claims.get('1').create(),
+    claims.get('2').createFrom({ value: 'review' }),
+    claims.get('3').getOrCreate(),
+    claims.get('3').getOrCreate(),
+    claims.get('3').getSnapshot(),
+  ];
+  const outcomes = (await test.settle(Promise.all(calls))).map((each) => each?.outcome);
+  expect(outcomes).toEqual([TAKEN, TAKEN, TAKEN, { ...TAKEN, repeated: true }, undefined]);
+});
+
+describe.each(['its owner', 'another instance'])('the option if, at %s', (place) => {
+  const FAILED = { taken: false, guards: ['(if)'] };
+  const ADD = { type: 'ADD' };
+  const counter = createMachine({
+    id: 'counter',
+    context: { count: 0 },
+    initial: 'open',
+    on: { ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+    states: {
+      open: { on: { END: 'ended', WAIT: 'waiting' } },
+      waiting: { after: { 5000: 'open' } },
+      ended: { type: 'final' },
+    },
+  });
+  const countIs = (count: number) => ({ if: ({ context }: { context: { count: number } }) => context.count === count });
+
+  async function open() {
+    const test = new TestInstances();
+    const own = await test.open('a', counter, { shards: 1 });
+    await test.settle(own.get('1').create());
+    const counters = place === 'its owner' ? own : await test.open('b', counter, { host: false });
+    return { test, counters, entity: counters.get('1') };
+  }
+
+  it('lets one of several calls pass, and keeps their order', async () => {
+    const { test, entity } = await open();
+    const options = [countIs(0), countIs(0), undefined, countIs(2), undefined];
+    const results = await test.settle(Promise.all(options.map((each) => entity.send(ADD, each))));
+    expect(results.map(({ outcome }) => outcome)).toEqual([TAKEN, FAILED, TAKEN, TAKEN, TAKEN]);
+    expect(results.map(({ context }) => context.count)).toEqual([1, 1, 2, 3, 4]);
+  });
+
+  it('is asked again if the entity changes before the step', async () => {
+    const { test, entity, counters } = await open();
+    const rival = (await test.open('c', counter, { host: false })).get('1');
+    const results = await test.settle(Promise.all([entity, rival].map((each) => each.send(ADD, countIs(0)))));
+    expect(results.map(({ outcome }) => outcome.taken).sort()).toEqual([false, true]);
+    await test.settle(entity.send({ type: 'WAIT' }));
+    const seen: unknown[] = [];
+    const isWaiting = ({ value }: { value: unknown }) => seen.push(value) > 0 && value === 'waiting';
+    // The timer fires while the owner confirms the snapshot that it is about to show.
+    await test.clock.advance(4_900);
+    const table = test.tables.get('counter') ?? expect.unreachable();
+    const { load } = table;
+    table.load = (...given) => test.sleep(200).then(() => load(...given));
+    expect((await test.settle(counters.get('1').send(ADD, { if: isWaiting }))).outcome).toEqual(FAILED);
+    expect(seen.at(-1)).toBe('open');
+  });
+
+  it('is not asked for a repeated key, and leaves a key unused if it fails', async () => {
+    const { test, entity } = await open();
+    const send = async (options: object) => (await test.settle(entity.send(ADD, { key: 'k', ...options }))).outcome;
+    expect([await send(countIs(1)), await send(countIs(0))]).toEqual([FAILED, TAKEN]);
+    expect(await send({ if: () => expect.unreachable() })).toEqual({ ...TAKEN, repeated: true });
+  });
+
+  it('goes before the end of the machine, and needs an entity', async () => {
+    const { test, entity, counters } = await open();
+    await test.settle(entity.send({ type: 'END' }));
+    expect(await test.settle(entity.send(ADD, countIs(1)))).toMatchObject({ status: 'done', outcome: FAILED });
+    await expect(test.settle(entity.send(ADD, countIs(0)))).rejects.toMatchObject({ code: 'ENTITY_DONE' });
+    const missing = counters.get('2').send(ADD, countIs(0));
+    await expect(test.settle(missing)).rejects.toMatchObject({ code: 'ENTITY_NOT_FOUND' });
+  });
+
+  it.each([
+    ['EVENT_REFUSED', () => JSON.parse('{')],
+    ['ENTITY_INVALID', async () => true],
+    ['ENTITY_INVALID', false],
+  ])('fails with %s, and changes nothing (%#)', async (code, condition) => {
+    const { test, entity } = await open();
+    await expect(test.settle(entity.send(ADD, { if: condition as never }))).rejects.toMatchObject({
+      code,
+      definite: true,
+    });
+    expect((await test.settle(entity.send(ADD))).context.count).toBe(1);
+  });
+
+  it('takes its event once if the answer of the store is lost', async () => {
+    const { test, entity } = await open();
+    let faults = 0;
+    test.storeFault = (_, method) => (method === 'commit' && faults++ === 0 ? 'lost' : undefined);
+    expect(await test.settle(entity.send(ADD, countIs(0)))).toMatchObject({ context: { count: 1 }, outcome: TAKEN });
+    expect(faults).toBeGreaterThan(0);
   });
 });
 

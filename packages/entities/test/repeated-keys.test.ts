@@ -23,12 +23,11 @@ describe('a repeated key', () => {
     expect(await outcomeOf('UNKNOWN', 'b')).toStrictEqual({ taken: false, guards: [] });
     for (const n of range(later)) await outcomeOf('SET', `${n}`);
     expect(await outcomeOf('SET', 'a')).toEqual({ taken: true, repeated: true });
-    expect(await outcomeOf('UNKNOWN', 'b')).toEqual({ taken: false, guards: [], repeated: true });
+    expect(await outcomeOf('UNKNOWN', 'b')).toStrictEqual({ taken: false, guards: [] });
     expect(t.logs).toEqual([]);
     expectTypeOf((await outcomeOf('SET', 'a')).repeated).toEqualTypeOf<true | undefined>();
     const before = await t.settle(entity.getSnapshot());
     await expect(outcomeOf('CLOSE', 'a')).rejects.toMatchObject(refusal({ taken: true }));
-    await expect(outcomeOf('CLOSE', 'b')).rejects.toMatchObject(refusal({ taken: false, guards: [] }));
     await expect(t.settle(entity.send(set({ n: 9 }), { key: 'a' }))).rejects.toMatchObject(refusal({ taken: true }));
     await expect(t.settle(entity.delete({ key: 'a' }))).rejects.toMatchObject(refusal({ taken: true }));
     expect([await t.settle(entity.getSnapshot()), t.logs]).toEqual([before, []]);
@@ -37,7 +36,7 @@ describe('a repeated key', () => {
   test('of a creation is marked, and refused with another input or an event', async () => {
     const { t, claims } = await start();
     const create = async (input = {}) => (await t.settle(claims.get('2').create(input, { key: 'k' }))).outcome;
-    expect([await create(), await create(), t.logs]).toEqual([undefined, { repeated: true }, []]);
+    expect([await create(), await create(), t.logs]).toEqual([{ taken: true }, { taken: true, repeated: true }, []]);
     await expect(create({ n: 1 })).rejects.toMatchObject(refusal({ taken: true }));
     await expect(t.settle(claims.get('2').send(set({}), { key: 'k' }))).rejects.toMatchObject(refusal({ taken: true }));
   });
@@ -120,10 +119,13 @@ describe('a repeated key', () => {
     };
     expect(await twice('PUT 2', 'a', {})).toEqual(['201 null', '201 true']);
     expect(await twice('POST 1', 'b', ADD)).toEqual(['200 null', '200 true']);
-    expect(await twice('POST 1', 'c', { type: 'APPROVE' })).toEqual(['409 null', '409 true']);
+    expect(await twice('POST 1', 'c', { type: 'APPROVE' })).toEqual(['409 null', '409 null']);
+    expect(await twice('POST 1', 'c', { type: 'APPROVE' }, ADD)).toEqual(['409 null', '200 null']);
+    // The keys of Synod's client stand for its own tries of one write.
+    expect(await twice('POST 1', '"synod-1"', { type: 'APPROVE' })).toEqual(['409 null', '409 true']);
     expect(await twice('PUT 3', 'd', {}, { other: 1 })).toEqual(['201 null', '422 null']);
     expect(await twice('POST 1', 'e', ADD, { type: 'APPROVE' })).toEqual(['200 null', '422 null']);
-    const refused = await api(requestOf('ann', 'POST 1', ADD, { 'idempotency-key': 'c' }));
+    const refused = await api(requestOf('ann', 'POST 1', ADD, { 'idempotency-key': '"synod-1"' }));
     expect(await refused.json()).toMatchObject({ code: 'KEY_REUSED', definite: false });
     // The first write takes the caller's view away.
     expect(await twice('POST 1', 'f', { type: 'LEAVE' }, ADD)).toEqual(['204 null', '422 null']);
@@ -189,6 +191,14 @@ describe('an entity that keepDoneMs has deleted', () => {
     await expect(t.settle(entity.getOrCreate())).rejects.toMatchObject({ code: 'ENTITY_DONE' });
     await t.clock.advance(20_000);
     expect((await t.settle(entity.getOrCreate())).value).toBe('open');
+  });
+
+  test('keeps its id if it has ignored an event with a key', async () => {
+    const { t, entity } = await start({}, { keepDoneMs: HOUR, keyTtlMs: 4 * HOUR, leaseMs: HOUR, shards: 1 });
+    await t.settle(entity.send({ type: 'UNKNOWN' }, { key: 'ignored' }));
+    await t.settle(entity.send({ type: 'CLOSE' }));
+    await t.clock.advance(HOUR + 10_000);
+    await expect(t.settle(entity.getOrCreate())).rejects.toMatchObject({ code: 'ENTITY_DONE' });
   });
 
   test('frees its id at once if it had no key', async () => {

@@ -359,6 +359,15 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     expect(await kept()).toHaveLength(4);
   });
 
+  it.each([false, true])('leaves its key unused if it is not taken, with optional: %s', async (optional) => {
+    const { sender, lists, itemsOf } = await start();
+    await lists.get('1').create([]);
+    for (const event of [{ type: 'LOCK' }, add(1), { type: 'UNLOCK' }, add(1), add(1)] as const)
+      await sender.send(autocommit(admin), '1', event, { optional, key: event.type });
+    await delivered();
+    expect(await itemsOf('1')).toEqual([1]);
+  });
+
   it('is kept if its key was used for another event, and a resend applies it', async () => {
     const { sender, lists, itemsOf, kept } = await start();
     await lists.get('1').create([]);

@@ -195,7 +195,8 @@ it.for(releasesFrom('0.9.0'))('a snapshot of format 2 from $version keeps what J
 describe(`a process of ${LAST_RELEASE.version}`, NEEDS_LAST_BUILD, () => {
   async function open() {
     const table = new Table();
-    const [current, old] = [table.open(basket), await openWith(LAST_RELEASE, table)];
+    const current = table.open(basket);
+    const old = await openWith(LAST_RELEASE, table);
     await old.create('1');
     return { table, current, old };
   }

@@ -54,7 +54,10 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
 
 /** A stored state of an entity. It is a copy, and has no children. */
 export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = SnapshotFields<TMachine> & {
-  /** Undefined, except in the result of `send`. A `create` that repeats a key has `{ repeated: true }`. */
+  /**
+   * That of an event, as for `send`. A creation has `{ taken: true }`, with `repeated: true` if it repeats a key, or if
+   * `getOrCreate` finds the entity. It is undefined in a snapshot that was only read.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: Released programs reassign `send`'s result with other snapshots.
   readonly outcome: any;
 };

@@ -127,7 +127,7 @@ export interface EntityWriteOptions extends EntityRequestOptions {
    * An idempotency key of at most 256 characters.
    * A repetition with the same key changes nothing, and gets the current snapshot with `outcome.repeated`.
    * Another request with that key fails with `KEY_REUSED`.
-   * An event on which the machine throws leaves its key unused.
+   * An event without any effect leaves its key unused, and so does one on which the machine throws.
    */
   readonly key?: string | undefined;
   /**
@@ -135,6 +135,15 @@ export interface EntityWriteOptions extends EntityRequestOptions {
    * The history records it, and `callerOf(event)` returns that of an event.
    */
   readonly by?: unknown;
+}
+
+/** The options of `send`. */
+export interface EntitySendOptions<TMachine extends AnyStateMachine = AnyStateMachine> extends EntityWriteOptions {
+  /**
+   * The event is sent only if this holds for the snapshot that its step replaces. Otherwise the outcome is
+   * `{ taken: false, guards: ['(if)'] }`. It is asked again after each change in between, and never for a repeated key.
+   */
+  readonly if?: ((snapshot: EntitySnapshot<TMachine>) => boolean) | undefined;
 }
 
 /** The options of `createFrom`. */
@@ -172,7 +181,7 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
    * It does not wait for invoked promises.
    * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_DONE`, `ENTITY_PARKED`, `EVENT_REFUSED`, `ACTOR_CRASHED`.
    */
-  send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<SentSnapshot<TMachine>>;
+  send(event: EventFrom<TMachine>, options?: EntitySendOptions<TMachine>): Promise<SentSnapshot<TMachine>>;
   /** Returns a snapshot with every step acknowledged before the call, or undefined if the entity does not exist. */
   getSnapshot(options?: EntityRequestOptions): Promise<EntitySnapshot<TMachine> | undefined>;
   /**

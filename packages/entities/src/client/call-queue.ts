@@ -1,3 +1,4 @@
+import type { SynodError } from '@synod/protocol';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
 import {
   argumentBytesOf,
@@ -6,6 +7,7 @@ import {
   MAX_BATCH_REQUESTS,
   type RetryResult,
   type SettleBatch,
+  type StoredSnapshot,
 } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { MAX_VALUE_BYTES } from '../values/values.ts';
@@ -73,18 +75,38 @@ export class CallQueue {
 
   #receive(calls: readonly PendingCall[], results: readonly EntityResult[]): void {
     let open = 0;
+    let isJudged = false;
     for (const [at, call] of calls.entries()) {
       const result = results[at] as EntityResult;
       if (!('retry' in result) || result.definite) call.openTries--;
+      const changed = 'snapshots' in result && result.snapshots[0]?.isChanged && result.snapshots[0];
+      isJudged ||= !!changed;
       if ('retry' in result) call.reason = result.retry;
+      else if (changed) this.#judge(call, changed);
       else this.#caller.settle(call, result);
       if (!call.isSettled) this.#waiting.splice(open++, 0, call);
     }
-    const pauseMs = open === calls.length ? this.#pauseMs : 0;
+    const pauseMs = open === calls.length && !isJudged ? this.#pauseMs : 0;
     this.#pauseMs = pauseMs > 0 ? Math.min(2 * pauseMs, MAX_RETRY_MS) : RETRY_MS;
     if (pauseMs > 0) this.#caller.settings.clock.setTimer(() => this.#sendSoon(), pauseMs);
     else if (this.#waiting.length > 0) this.#sendSoon();
     else this.#queues?.delete(this.#id);
+  }
+
+  /**
+   * A function cannot travel to the owner. So the owner shows its snapshot, and if the condition holds there, the next
+   * try requires that revision. Each try has the same number, so at most one of them is applied.
+   */
+  #judge(call: PendingCall, snapshot: StoredSnapshot): void {
+    if (call.isSettled || call.operation.type !== 'send') return;
+    try {
+      if (call.condition?.(snapshot)) {
+        if (call.operation.ifRevision) call.reason = 'it has kept changing while its option "if" was judged.';
+        call.operation = { ...call.operation, ifRevision: snapshot.revision };
+      } else this.#caller.settle(call, { snapshots: [{ ...snapshot, outcome: ['(if)'] }] });
+    } catch (error) {
+      this.#caller.settle(call, { error: error as SynodError });
+    }
   }
 }
 
@@ -95,7 +117,8 @@ function takeBatch(queue: PendingCall[]): PendingCall[] {
     const call = queue[0] as PendingCall;
     if (call.isSettled) continue;
     bytes += argumentBytesOf(call.operation);
-    if (calls.length > 0 && bytes > MAX_VALUE_BYTES) break;
+    // A call with a condition takes several tries, and no later call may overtake it.
+    if (calls.length > 0 && (bytes > MAX_VALUE_BYTES || calls.at(-1)?.condition)) break;
     calls.push(call);
   }
   return calls;

@@ -12,7 +12,7 @@ import {
   withDefinite,
 } from '../shared/errors.ts';
 import { type Caller, CallQueue, type SendBatch } from './call-queue.ts';
-import { CallList, PendingCall } from './pending-call.ts';
+import { CallList, type Condition, PendingCall } from './pending-call.ts';
 
 const READS = ['read', 'watch', 'poll'];
 
@@ -59,6 +59,7 @@ export class EntityCalls implements Caller {
     operation: EntityOperation,
     timeoutMs = this.settings.timeoutMs,
     subscription?: Subscription,
+    condition?: Condition,
   ): Promise<StoredSnapshots> {
     const { clock, maxPending } = this.settings;
     const kind = kindOf(operation);
@@ -69,6 +70,7 @@ export class EntityCalls implements Caller {
       return Promise.reject(entityBusyError(`${maxPending} open ${kind} (maxPending)`));
     return new Promise((resolve, reject) => {
       const call = new PendingCall(id, operation, ++this.#sequence, timeoutMs, clock);
+      call.condition = condition;
       call.resolve = resolve;
       call.reject = reject;
       this.#pending[kind].add(call);

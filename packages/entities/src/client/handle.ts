@@ -1,5 +1,6 @@
-import { isSynodError } from '@synod/protocol';
-import { checkOptions, isPromise } from '@synod/statechart/internal';
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { checkOptions, describeError, isPromise } from '@synod/statechart/internal';
 import type { PersistedSnapshot } from '@synod/statechart/internal/host';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
@@ -25,6 +26,7 @@ import { checkKey } from '../values/ids.ts';
 import { packArgument, packCaller, unpackArgument } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
+import type { Condition } from './pending-call.ts';
 import { readPersistedSnapshot } from './persisted-snapshot.ts';
 import { IS_MIGRATED, SnapshotCopy } from './snapshot-copy.ts';
 import { untilClosed } from './until-closed.ts';
@@ -37,13 +39,18 @@ export interface ServedWrite {
   readonly revision?: number | undefined;
   /** Another spelling of the key. */
   readonly alias?: string | undefined;
+  /** Whether Synod's client has made the key. */
+  readonly isOwnKey?: boolean | undefined;
   /** That of the body. The event may differ between two tries, because a schema or the app's code has made it. */
   readonly fingerprint?: RequestFingerprint | undefined;
   /** Whether the handler has applied the machine's own schema, which must not convert a value twice. */
   readonly isParsed?: boolean | undefined;
 }
 
-type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown };
+type Predicate = (snapshot: SnapshotCopy) => boolean;
+type SendOptions = EntityWriteOptions & { readonly if?: Predicate | undefined };
+type ResumeOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown };
+type WriteOptions = SendOptions & ResumeOptions;
 
 /** The operations behind the methods of a handle. */
 type Method = Exclude<EntityOperation['type'], 'late' | 'watch' | 'poll'>;
@@ -51,6 +58,18 @@ type Method = Exclude<EntityOperation['type'], 'late' | 'watch' | 'poll'>;
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
 const WATCH_RETRY_MS = 250;
+
+const CREATIONS: readonly Method[] = ['create', 'createFrom', 'getOrCreate'];
+
+/** No entity has this revision, so the first try of a `send` with a condition only asks for the key and the snapshot. */
+const UNJUDGED = { ifRevision: 0, showsChange: true } as const;
+
+/** @throws SynodError `ENTITY_INVALID` if the app's function has returned a promise. */
+function asBoolean(what: string, result: unknown): boolean {
+  if (!isPromise(result)) return !!result;
+  result.catch(() => {});
+  throw entityInvalidError(what, 'return a boolean, not a promise');
+}
 
 /** Implements `Entity`, without the machine's types. */
 export class EntityHandle {
@@ -82,7 +101,7 @@ export class EntityHandle {
     return this.#request('getOrCreate', options, input) as Promise<SnapshotCopy>;
   }
 
-  send(event: EventObject, options?: EntityWriteOptions): Promise<SnapshotCopy> {
+  send(event: EventObject, options?: SendOptions): Promise<SnapshotCopy> {
     return this.#request('send', options, event) as Promise<SnapshotCopy>;
   }
 
@@ -103,7 +122,7 @@ export class EntityHandle {
     for await (const { actor: _, target: __, ...record } of steps) yield record;
   }
 
-  resume(options?: WriteOptions): Promise<SnapshotCopy> {
+  resume(options?: ResumeOptions): Promise<SnapshotCopy> {
     return this.#request('resume', options) as Promise<SnapshotCopy>;
   }
 
@@ -158,7 +177,7 @@ export class EntityHandle {
   }
 
   async waitFor(
-    predicate: (snapshot: SnapshotCopy) => boolean,
+    predicate: Predicate,
     options: EntityRequestOptions & { readonly signal?: AbortSignal } = {},
   ): Promise<SnapshotCopy> {
     checkOptions('waitFor', options, 'signal timeoutMs');
@@ -176,12 +195,7 @@ export class EntityHandle {
     const isAwaited = (snapshot: SnapshotCopy) => {
       // A state that this machine lacks is no reason to give up, because the awaited one may follow it.
       if (snapshot[IS_MIGRATED] && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
-      const result: unknown = predicate(snapshot);
-      if (isPromise(result)) {
-        result.catch(() => {});
-        throw entityInvalidError('predicate of waitFor', 'return a boolean, not a promise');
-      }
-      if (result) return true;
+      if (asBoolean('predicate of waitFor', predicate(snapshot))) return true;
       if (snapshot.status === 'active') return false;
       throw snapshot.status === 'done'
         ? entityDoneError(this.#label)
@@ -227,14 +241,33 @@ export class EntityHandle {
       if (options !== undefined) this.#checkOptions(type, options);
       const operation = this.#operationOf(type, options, argument);
       if (options !== undefined && operation.type !== 'read') this.#addOptions(operation, options, argument);
-      return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
+      const condition = options?.if && this.#conditionOf(options.if);
+      return this.#calls
+        .request(this.id, operation, options?.timeoutMs, undefined, condition)
+        .then((result) => this.#copyOf(type, result));
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
+  /** The predicate runs in the async context of its caller. */
+  #conditionOf(predicate: Predicate): Condition {
+    return AsyncLocalStorage.bind<Condition>((stored) => {
+      const snapshot = new SnapshotCopy(this.#settings, stored);
+      if (snapshot[IS_MIGRATED] && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
+      let result: unknown;
+      try {
+        result = predicate(snapshot);
+      } catch (cause) {
+        const text = `The entity ${this.#label} is unchanged, because the option "if" has failed: ${describeError(cause)}`;
+        throw new SynodError('EVENT_REFUSED', text, { cause });
+      }
+      return asBoolean('option if', result);
+    });
+  }
+
   #operationOf(type: Method, options: WriteOptions | undefined, argument: unknown): OperationOf<Method> {
-    if (type === 'send') return { type, event: this.#pack('event', argument, options) };
+    if (type === 'send') return { type, event: this.#pack('event', argument, options), ...(options?.if && UNJUDGED) };
     if (type === 'create' || type === 'getOrCreate') return { type, input: this.#pack('input', argument, options) };
     if (type === 'createFrom') return { type, snapshot: packImport(this.#settings, this.#label, argument, options) };
     if (type !== 'resume') return { type };
@@ -243,7 +276,9 @@ export class EntityHandle {
   }
 
   #copyOf(type: Method, snapshots: StoredSnapshots): SnapshotCopy | undefined {
-    if (snapshots[0]) return new SnapshotCopy(this.#settings, snapshots[0]);
+    const [stored] = snapshots;
+    if (stored)
+      return new SnapshotCopy(this.#settings, CREATIONS.includes(type) ? { ...stored, outcome: true } : stored);
     if (type === 'read' || type === 'delete') return undefined;
     // A write has no snapshot if it was a duplicate, and the entity has been deleted since.
     throw entityNotFoundError(this.#label, type === 'resume');
@@ -251,10 +286,13 @@ export class EntityHandle {
 
   #checkOptions(type: Method, options: WriteOptions): void {
     const method = type === 'read' ? 'getSnapshot' : type;
-    if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults event');
+    if (method === 'resume') checkOptions(method, options as ResumeOptions, 'key by timeoutMs discardResults event');
+    else if (method === 'send') checkOptions(method, options as SendOptions, 'key by if timeoutMs');
     else if (method === 'createFrom')
       checkOptions(method, options as CreateFromOptions, 'key by timeoutMs enteredAt plainVersion');
     else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs');
+    if (options.if !== undefined && typeof options.if !== 'function')
+      throw entityInvalidError('option if', 'use a function');
     if (options.timeoutMs !== undefined) checkNumericOption('timeoutMs', options.timeoutMs);
   }
 
@@ -276,6 +314,7 @@ export class EntityHandle {
       if (fingerprint) operation.fingerprint = fingerprint;
     }
     if (served?.revision !== undefined && operation.type === 'send') operation.ifRevision = served.revision;
+    if (served?.isOwnKey && operation.type === 'send') operation.isOwnKey = true;
     if (served?.alias !== undefined) operation.alias = `k${served.alias}`;
     if (by !== undefined) operation.by = packCaller(this.#settings.name, by);
   }

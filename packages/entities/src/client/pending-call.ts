@@ -2,11 +2,16 @@ import type { SynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
-import type { EntityOperation, StoredSnapshots } from '../requests/requests.ts';
+import type { EntityOperation, StoredSnapshot, StoredSnapshots } from '../requests/requests.ts';
+
+/** Judges the option `if` of a `send`. @throws SynodError */
+export type Condition = (snapshot: StoredSnapshot) => boolean;
 
 /** A request from its call until its answer. */
 export class PendingCall {
-  readonly operation: EntityOperation;
+  /** With a `condition`, it names the last revision at which that has held. */
+  operation: EntityOperation;
+  condition: Condition | undefined;
   readonly id: string;
   readonly sequence: number;
   /** The wall-clock time of the call, and the clock time at which it fails. */

@@ -116,11 +116,11 @@ export class SnapshotCopy {
 
   // The following fields are getters, so that two snapshots of one revision are equal and have the same JSON.
 
-  get outcome(): (Partial<EventOutcome> & { readonly repeated?: true }) | undefined {
+  get outcome(): (EventOutcome & { readonly repeated?: true }) | undefined {
     const { outcome, isRepeated } = this.#stored;
     const first: EventOutcome | undefined =
       outcome === true ? { taken: true } : outcome && { taken: false, guards: [...outcome] };
-    return isRepeated ? { ...first, repeated: true } : first;
+    return first && isRepeated ? { ...first, repeated: true } : first;
   }
 
   get updatedAt(): number | undefined {

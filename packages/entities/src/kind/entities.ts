@@ -27,7 +27,12 @@ import { EntityServer } from '../owner/shards/server.ts';
 import { openReloadable } from '../reload/handles.ts';
 import type { EntitiesInstance } from '../reload/kind.ts';
 import { registerHost } from '../reload/stale-hosts.ts';
-import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings, refuseRemovedOptions } from '../settings/settings.ts';
+import {
+  ENTITIES_OPTIONS,
+  type EntitySettings,
+  readEntitySettings,
+  refuseRemovedOptions,
+} from '../settings/settings.ts';
 import { checkSqlActors } from '../settings/sql-actors.ts';
 import { attached } from '../shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from '../shared/errors.ts';

@@ -76,6 +76,10 @@ const operationSchema = v.variant('type', [
     input: v.exactOptional(bytes),
     /** The event is refused if the entity has changed since this revision. */
     ifRevision: v.exactOptional(countSchema),
+    /** Whether that refusal is the current snapshot with `isChanged`, in place of the error `ENTITY_CHANGED`. */
+    showsChange: v.exactOptional(v.boolean()),
+    /** Whether Synod has made the key, for its own repetitions. It is then used even by an event without an effect. */
+    isOwnKey: v.exactOptional(v.boolean()),
   }),
   /** The `event` of a message is only a label for operators. */
   operationOf('create', { ...write, ...message, input: v.exactOptional(bytes), event: v.exactOptional(bytes) }),
@@ -223,6 +227,8 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly initialFields?: readonly string[] | undefined;
   /** Whether an earlier call has used the request's key. */
   readonly isRepeated?: boolean | undefined;
+  /** In the answer to `showsChange`: the event was not sent, because the entity is not at the required revision. */
+  readonly isChanged?: boolean | undefined;
   /** In the answer to a migration: whether the row is stored without fields. */
   readonly lacksFields?: boolean | undefined;
 }

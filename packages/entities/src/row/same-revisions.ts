@@ -1,6 +1,6 @@
 import type { EntityState, RevisionRange } from './state.ts';
 
-// A refused event raises the revision, because its receipt is stored. A precondition must not take that for a change.
+// A refused event raises the revision, because its request is recorded. A precondition must not count that.
 
 /** Each undone step adds a range. A revision in a forgotten range counts as changed. */
 const MAX_RANGES = 16;

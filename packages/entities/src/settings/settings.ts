@@ -157,7 +157,8 @@ export const ENTITIES_OPTIONS = `system name machine store peers host url shards
 
 const REMOVED_OPTIONS = {
   validate: "the machine's schemas always apply; correct or remove those that must not",
-  inheritAsyncContext: "a machine sees no caller's AsyncLocalStorage; pass such values in the event, or as the option by",
+  inheritAsyncContext:
+    "a machine sees no caller's AsyncLocalStorage; pass such values in the event, or as the option by",
 };
 
 /** Says more than the check for unknown options, so call it first. @throws SynodError `ENTITY_INVALID`. */

@@ -32,7 +32,7 @@ export const HEARTBEAT_MS = 15_000;
 /** A quiet stream sends a comment at this interval. Bun closes a connection after ten idle seconds. */
 export const PING_MS = 5_000;
 
-/** Begins each idempotency key of the client. See `idempotencyKeysOf`. */
+/** Begins each idempotency key of the client. A refused event uses up such a key. See `idempotencyKeysOf`. */
 export const KEY_PREFIX = 'synod-';
 
 /** An entity as one caller sees it. */

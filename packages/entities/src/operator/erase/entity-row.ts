@@ -1,5 +1,5 @@
-import { withoutFingerprints } from '@synod/statechart/internal/host';
 import { randomKey } from '@synod/runtime';
+import { withoutFingerprints } from '@synod/statechart/internal/host';
 import type { EntityRow } from '../../contract/store.ts';
 import { appendRecord } from '../../history/append.ts';
 import type { HistoryEntry } from '../../history/format.ts';

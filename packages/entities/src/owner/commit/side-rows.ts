@@ -1,5 +1,12 @@
 import type { EntityOperation } from '../../requests/requests.ts';
-import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, receiptIn, stateIfReadable } from '../../row/state.ts';
+import {
+  ABSENT_ENTITY,
+  type EntityState,
+  type KeyReceipt,
+  type RowContent,
+  receiptIn,
+  stateIfReadable,
+} from '../../row/state.ts';
 import { receiptRowId } from '../../values/ids.ts';
 import { packBytes } from '../../values/values.ts';
 import type { RowView } from '../context.ts';

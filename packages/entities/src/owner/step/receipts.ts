@@ -55,6 +55,17 @@ export const withKey = (
   return code && code !== 'ENTITY_MESSAGE_IN_DOUBT' ? all : [...all, { key: alias, ...use, ...ofApp }];
 };
 
+/**
+ * The request as it is recorded if its event has had no effect: without the app's key, so that a later delivery may be
+ * taken. Its number and the key of a message stay, because Synod's own tries must all have the same outcome.
+ */
+export function withoutAppKey(request: NumberedRequest): NumberedRequest {
+  if (request.operation.type !== 'send' || request.operation.isOwnKey) return request;
+  const { key, alias: _, ...operation } = request.operation;
+  if (key === undefined) return request;
+  return { ...request, operation: operation.sender ? { ...operation, key } : operation };
+}
+
 /** Records that `draft` is the result of a request. Without `isFirst`, an earlier step has recorded its key. */
 export function recordRequest(
   draft: EntityDraft,

@@ -18,8 +18,9 @@ import { asFailure, requestEntry, stepEntry } from './entries.ts';
 import { failuresAfter } from './failures.ts';
 import { messageRemovedByReport, rejectionOf } from './fates.ts';
 import { checkSize } from './limits.ts';
-import { recordRequest, withoutReceipt } from './receipts.ts';
+import { recordRequest, withoutAppKey, withoutReceipt } from './receipts.ts';
 import { loopsAfter } from './retry-loops.ts';
+import { reservationForRefusal } from './used-keys.ts';
 
 // Each function here maps a row and an input to a `RowStep`.
 // None changes its arguments, reads a clock or calls the store.
@@ -179,8 +180,15 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
     request?.operation.mustBeTaken && before.actor
       ? rejectionOf(row.host.context.machine, origin, effects, request.operation.key)
       : undefined;
-  if (cause?.request)
-    recordRequest(state, cause.request, now, isFirst, cause.outcome, code, effects.causes[0]?.event.type);
+  if (cause?.request) {
+    const { key, sender, alias } = cause.request.operation;
+    // An eventless transition may act on an event that no transition has taken, and a message may create its receiver.
+    const hasActed = isChange || effects.hasEffects || effects.outputs.length > 0 || before.createdBy === key;
+    const recorded = hasActed ? cause.request : withoutAppKey(cause.request);
+    recordRequest(state, recorded, now, isFirst, cause.outcome, code, effects.causes[0]?.event.type);
+    if (recorded !== cause.request && (alias || !sender) && Number.isFinite(row.host.context.keepDoneMs))
+      state.reservation = reservationForRefusal(row.host.context, now);
+  }
   if (!before.actor && cause?.operation?.sender && !cause.hasEmptyInput) state.createdBy = cause.operation.key;
   const sentAt = before.actor ? undefined : (cause?.request?.operation ?? cause?.operation)?.sentAt;
   if (sentAt !== undefined) state.createdAt = Math.floor(sentAt);

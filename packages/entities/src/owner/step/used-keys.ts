@@ -57,7 +57,7 @@ export function reservationOf({ keyTtlMs }: EntitySettings, state: EntityState):
   return until > 0 ? { deletedAt: state.revision + 1, until } : undefined;
 }
 
-/** The mark for a finished entity that refuses an event with a key. That event may be repeated too. */
+/** The mark for an entity that refuses an event, and leaves its key unused. That event may be repeated too. */
 export const reservationForRefusal = ({ keyTtlMs }: EntitySettings, now: number): EntityState['reservation'] => ({
   deletedAt: NOT_DELETED,
   until: now + keyTtlMs,

@@ -169,9 +169,12 @@ function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: bo
     if (identity !== undefined && identity !== identityOf(row.state)) throw entityNotFoundError(row.label);
     return send(entity, lateEventOf(operation), { request, path, from }, isAlone);
   }
-  const { event, ifRevision } = operation;
+  const { event, ifRevision, showsChange } = operation;
   // Timers and promises may take steps until the event's turn comes.
   const refusal = ifRevision === undefined ? undefined : () => changedError(row, ifRevision);
+  // As in a row, a condition goes before the end of the machine.
+  const changed = showsChange && !entity.machine.isRunning && entityStatusOf(row.state) === 'done' && refusal?.();
+  if (changed) throw changed;
   return send(entity, unpackArgument(event as Uint8Array) as Message, { request, refusal }, isAlone);
 }
 

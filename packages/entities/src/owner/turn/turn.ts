@@ -122,15 +122,17 @@ function startWork(entity: LoadedEntity, work: QueuedWork): Promise<StoredSnapsh
  * lost.
  */
 async function answerWithCurrent({ driver, row }: LoadedEntity, work: QueuedWork, watchers: Watchers, error: unknown) {
-  const { request, receipt, isRepeated } = work;
+  const { request, receipt } = work;
   if (error !== undefined && (!request || isTransient(error))) throw error;
   await (work.isFresh || !request ? driver.commit() : driver.confirm());
-  if (isSynodError(error)) return work.settle({ error });
-  const { type, event, sender, isMigration } = request?.operation ?? {};
+  const { type, event, sender, isMigration, showsChange } = request?.operation ?? {};
+  const isChanged = showsChange && isSynodError(error, 'ENTITY_CHANGED');
+  if (isSynodError(error) && !isChanged) return work.settle({ error });
   const current = !request || sender || type === 'delete' ? null : watchers.read(type === 'watch');
   const outcome = event ? receipt?.outcome : undefined;
   // A damaged receipt, or one that 0.3.0 has stored, has no outcome that could carry the mark.
-  const mark = isRepeated && (type !== 'send' || outcome) && { isRepeated };
+  const isRepeated = type === 'getOrCreate' || (work.isRepeated && (type !== 'send' || !!outcome));
+  const mark = isChanged ? { isChanged } : isRepeated && { isRepeated };
   const fields = isMigration && row.details?.fields === null && { lacksFields: true };
   work.settle({ snapshots: [current && { ...current, outcome, ...mark, ...fields }] });
 }

@@ -8,7 +8,7 @@ import { reusedKeyError, warnOfOtherPurpose } from '../../owner/step/used-keys.t
 import { isOtherUse, requestFingerprintOf } from '../../requests/fingerprints.ts';
 import { entityLabel, withDefinite } from '../../shared/errors.ts';
 import { packCaller } from '../../values/values.ts';
-import { UNKNOWN_USER, USER_FIELD, type ViewedEntity } from '../wire.ts';
+import { KEY_PREFIX, UNKNOWN_USER, USER_FIELD, type ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt, userTagOf } from './keys.ts';
 import { Preconditions } from './preconditions.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
@@ -32,13 +32,16 @@ export async function readHttpWrite(service: EntityService, incoming: Incoming, 
   const { request } = incoming;
   const by = await service.authenticate(incoming);
   await callApp('Storing the caller', () => packCaller(service.entities.name, by));
-  const [key, alias] = idempotencyKeysOf(request).map((each) => callerKey(by, request.method, each as string));
+  const spellings = idempotencyKeysOf(request);
+  const [key, alias] = spellings.map((each) => callerKey(by, request.method, each as string));
+  // The client tells its user of a refusal, after which a delayed try of the same write must not be taken.
+  const isOwnKey = spellings.some((each) => each?.startsWith(`"${KEY_PREFIX}`));
   const conditions = new Preconditions(request);
   const body = await readJsonBody(request, service.options.maxBodyBytes ?? 100_000);
   const madeBy = new URL(request.url).searchParams.get(USER_FIELD);
   const method = request.method === 'PUT' ? 'create' : 'send';
   const fingerprint = key === undefined ? undefined : requestFingerprintOf(method, body, service.instance.version);
-  return { id, by, madeBy, body, conditions, key, alias, fingerprint };
+  return { id, by, madeBy, body, conditions, key, alias, isOwnKey, fingerprint };
 }
 
 /** The receipt of an earlier try of a write. @throws SynodError `KEY_REUSED` if that had another body. */
@@ -59,7 +62,7 @@ export async function refuseOtherUser(service: EntityService, write: HttpWrite):
 }
 
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, alias, fingerprint, body, conditions } = write;
+  const { id, by, key, alias, isOwnKey, fingerprint, body, conditions } = write;
   const before = await service.read(id, by);
   let event: EventObject | undefined;
   try {
@@ -81,7 +84,7 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
   // The entity may change between the read and the step, so its owner compares the revision again.
   const revision = conditions.namesRevisions ? before.revision : undefined;
   const isParsed = service.instance.schemas?.has(service.events.get(event.type), event.type);
-  const options = { by, key, [SERVED]: { alias, fingerprint, revision, isParsed } };
+  const options = { by, key, [SERVED]: { alias, isOwnKey, fingerprint, revision, isParsed } };
   let snapshot: EntitySnapshot;
   try {
     snapshot = await service.entities.get(id).send(event, options);

@@ -140,7 +140,7 @@ export class Callers {
       versions.add(instance.version);
       // Each version builds its own event. So the key of a try on another version is refused, with the first outcome.
       const send = (entity: Entity) =>
-        this.#send(entity, eventOf(task, instance.version), note, hasKey, { taken: true }).catch((error) => {
+        this.#send(entity, eventOf(task, instance.version), note, hasKey).catch((error) => {
           if (versions.size === 1 || error.code !== 'KEY_REUSED' || !error.details.outcome?.taken) throw error;
           return entity.getSnapshot();
         });
@@ -174,30 +174,63 @@ export class Callers {
     };
   }
 
-  sendForbidden(id: string, hasKey: boolean): Attempt {
-    const note = this.name('refusal');
-    const write: Write = { open: 0 };
-    this.refusals.push({ to: id, note, write });
-    const send = (entity: Entity) =>
-      this.#send(entity, { type: 'FORBIDDEN', note }, note, hasKey, { taken: false, guards: ['isStranger'] });
+  /** A refused event leaves its key unused, so each further call is a new request, with another event. */
+  sendForbidden(id: string, key: string | undefined): Attempt {
     return async (instance) => {
+      const note = this.name('refusal');
+      const write: Write = { open: 0 };
+      this.refusals.push({ to: id, note, write });
+      const send = async (entity: Entity) => {
+        const answer = await entity.send({ type: 'FORBIDDEN', note }, { by: callerFor(note), key });
+        this.#checkOutcome(`${note} of ${id}`, answer.outcome, { taken: false, guards: ['isStranger'] });
+        return answer;
+      };
       const outcome = await this.#request(instance, id, note, send, write);
       if (!outcome.error) write.acknowledgedAt = this.fleet.app.oracle.begin(id).at;
       return outcome;
     };
   }
 
-  async #send(entity: Entity, event: AnyEventObject, note: string, hasKey: boolean, expected: object) {
+  /** Sends an event whose condition always holds, or only for an even number of notes. */
+  sendIf(id: string, isPicky: boolean): Attempt {
+    const { world, app } = this.fleet;
+    return (instance) => {
+      const task = { note: this.name() };
+      const write: Write = { open: 0, order: { caller: instance, at: app.oracle.begin(id).at } };
+      app.oracle.expectTask(id, task, write);
+      let judged: readonly string[] = [];
+      const holds = ({ context }: EntitySnapshot) => {
+        judged = context.notes;
+        return !isPicky || judged.length % 2 === 0;
+      };
+      const send = async (entity: Entity) => {
+        const answer = await entity.send(eventOf(task, instance.version), { by: callerFor(task.note), if: holds });
+        const { taken } = answer.outcome;
+        const expected = isPicky && judged.length % 2 ? { taken: false, guards: ['(if)'] } : { taken: true };
+        this.#checkOutcome(`${task.note} of ${id}`, answer.outcome, expected);
+        if (!taken) write.open--;
+        const isOther = `${answer.context.notes}` !== `${judged.concat(taken ? task.note : [])}`;
+        world.check('a condition sees the snapshot that its step replaces', isOther && `${task.note} of ${id} did not`);
+        return answer;
+      };
+      return this.#request(instance, id, task.note, send, write);
+    };
+  }
+
+  async #send(entity: Entity, event: AnyEventObject, note: string, hasKey: boolean) {
     const mayBeRepeated = this.#usedKeys.has(note);
     if (hasKey) this.#usedKeys.add(note);
     const answer = await entity.send(event, { by: callerFor(note), key: hasKey ? note : undefined });
     // The instance's own retries of a first call must not be marked.
-    const outcome = JSON.stringify(mayBeRepeated ? { ...answer.outcome, repeated: undefined } : answer.outcome);
-    this.fleet.world.check(
-      'send says whether its event was taken',
-      outcome !== JSON.stringify(expected) && `${note} of ${entity.id} has the outcome ${outcome}`,
-    );
+    const outcome = mayBeRepeated ? { ...answer.outcome, repeated: undefined } : answer.outcome;
+    this.#checkOutcome(`${note} of ${entity.id}`, outcome, { taken: true });
     return answer;
+  }
+
+  #checkOutcome(label: string, outcome: object, expected: object): void {
+    const text = JSON.stringify(outcome);
+    const problem = text !== JSON.stringify(expected) && `${label} has the outcome ${text}`;
+    this.fleet.world.check('send says whether its event was taken', problem);
   }
 
   async list(query: EntityListQuery = {}, ms = ANSWER_MS): Promise<ListedEntity[]> {

@@ -32,6 +32,7 @@ const FEATURES = {
   'days between rounds': ALL,
   'two kinds': ['local', 'database'],
   scripts: DATABASE,
+  conditions: ALL,
 } as const;
 
 /** What happens at random in a storm. */

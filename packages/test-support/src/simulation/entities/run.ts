@@ -35,7 +35,7 @@ async function runRounds(stage: Stage): Promise<void> {
     for (const node of fleet.nodes) await fleet.pick([node]);
     world.note(`round: ${round}`);
     world.count(`round: ${round}`);
-    if (round === 'storm' && fleet.app.has('days between rounds')) fleet.skipDays(2);
+    if (round === 'storm' && fleet.app.has('days between rounds')) fleet.skipDays(5);
     await ROUNDS[round](stage);
     world.note('the faults have ended');
     await checkRecovery(stage);

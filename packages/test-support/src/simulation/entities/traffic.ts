@@ -74,7 +74,8 @@ export class Traffic {
     if (isTransient(id) && this.#uses('deletes', 0.2)) return callers.delete(id, key);
     if (isTransient(id) && random.chance(0.3))
       return random.chance(0.7) ? callers.create(id, key) : callers.getOrCreate(id);
-    if (this.#uses('refusals', 0.15)) return callers.sendForbidden(id, key !== undefined);
+    if (this.#uses('refusals', 0.15)) return callers.sendForbidden(id, key);
+    if (!key && this.#uses('conditions', 0.3)) return callers.sendIf(id, random.chance(0.5));
     const isMark = !isTransient(id) && this.#uses('changes in place', 0.2);
     const task = isMark ? { note: callers.name(), marks: true } : this.#task(id, 'n', 3);
     const send = callers.send(id, task, key !== undefined);
