@@ -12,8 +12,10 @@ import { range, TestInstances } from './instances.ts';
 test('records creation, refusals, events, results and timers', async () => {
   const { t, entity } = await start({ isLarge: true });
   await t.settle(entity.send({ type: 'APPROVE' }, { by: { id: 'bob' }, key: 'k' }));
-  await t.settle(entity.send({ type: 'APPROVE' }, { key: 'k' }));
-  await t.settle(Promise.all([entity.send(set({ isLarge: false })), entity.send({ type: 'APPROVE' })]));
+  // Neither a failed condition nor a repeated key reaches the machine.
+  await t.settle(entity.send({ type: 'APPROVE' }, { if: () => false }));
+  const allow = () => entity.send(set({ isLarge: false }), { key: 'allow' });
+  await t.settle(Promise.all([allow(), allow(), entity.send({ type: 'APPROVE' })]));
   await t.clock.advance(2_000);
   expect(await historyOf(t, entity)).toMatchObject([
     { sequence: 1, revision: 1, kind: 'created', by: 'ann', input: { isLarge: true }, value: 'open', version: 1 },

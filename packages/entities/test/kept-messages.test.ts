@@ -289,7 +289,7 @@ describe('a rejected message', () => {
     await world.clock.advance(6_000);
     expect(await reports()).toEqual([]);
     await world.settle(payers.get('p').delete());
-    await world.clock.advance(2 * 86_400_000);
+    await world.clock.advance(5 * 86_400_000);
     expect(await kept()).toMatchObject([{ from: 'p' }]);
     expect(await world.ids(payers.list())).toEqual([]);
     expect(await world.settle(payers.count())).toMatchObject({ total: 0 });

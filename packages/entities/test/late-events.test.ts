@@ -150,7 +150,7 @@ describe('an event for an entity that has left memory', () => {
 
   it.each([
     ['at once', 0],
-    ['after its row has expired', 3 * 24 * HOUR],
+    ['after its row has expired', 5 * 24 * HOUR],
   ])('does not reach an entity that gets its id %s', async (_, pauseMs) => {
     const { t, jobs, start, notesOf } = await site();
     const self = await start();

@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { and, assign, createActor, createMachine, forwardTo, fromCallback, not, raise, setup } from 'xstate';
@@ -210,6 +211,13 @@ describe.each(['its owner', 'another instance'])('the option if, at %s', (place)
       definite: true,
     });
     expect((await test.settle(entity.send(ADD))).context.count).toBe(1);
+  });
+
+  it('runs in the async context of its caller', async () => {
+    const { test, entity } = await open();
+    const tenant = new AsyncLocalStorage<string>();
+    const sent = tenant.run('ann', () => entity.send(ADD, { if: () => tenant.getStore() === 'ann' }));
+    expect((await test.settle(sent)).outcome).toEqual(TAKEN);
   });
 
   it('takes its event once if the answer of the store is lost', async () => {

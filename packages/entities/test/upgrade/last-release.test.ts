@@ -59,6 +59,19 @@ describe(`the hosts of ${LAST_RELEASE.version}`, NEEDS_LAST_BUILD, () => {
     }
   });
 
+  it('refuse a condition, and never ignore it', async () => {
+    const [old, site] = await Promise.all([loadOldBuild(LAST_RELEASE), createSite('custom', newDirectory())]);
+    const start = hostsAt(site);
+    const hosts = [await start('a', old), await start('b', NEW_BUILD)] as const;
+    await expect.poll(() => Math.min(...hosts.map(({ notes }) => notes.status().shards))).toBeGreaterThan(0);
+    const notes = IDS.map((id) => hosts[1].notes.get(id));
+    await Promise.all(notes.map((note) => note.create()));
+    const sent = notes.map((note) => note.send({ type: 'ADD', item: 1 }, { if: () => false }).catch((error) => error));
+    const answers = (await Promise.all(sent)).map(({ code, outcome }) => code ?? outcome.guards[0]);
+    expect(new Set(answers)).toEqual(new Set(['(if)', 'ENTITY_CHANGED']));
+    for (const note of notes) expect((await note.getSnapshot())?.context.items).toEqual([]);
+  });
+
   it('open a data directory that this release has written', async () => {
     const [old, site] = await Promise.all([loadOldBuild(LAST_RELEASE), createSite('local', newDirectory())]);
     const start = hostsAt(site);
