@@ -61,7 +61,7 @@ const WATCH_RETRY_MS = 250;
 
 const CREATIONS: readonly Method[] = ['create', 'createFrom', 'getOrCreate'];
 
-/** No entity has this revision, so the first try of a `send` with a condition only asks for the key and the snapshot. */
+/** No entity has this revision, so the first try with a condition only asks for the key and the snapshot. */
 const UNJUDGED = { ifRevision: 0, showsChange: true } as const;
 
 /** @throws SynodError `ENTITY_INVALID` if the app's function has returned a promise. */

@@ -39,7 +39,7 @@ async function checkQuery(fleet: BillingFleet, kind: Entities, shape: Shape, id:
   let isListed = false;
   for await (const item of list) isListed ||= item.id === id;
   if (before.revision !== (await kind.get(id).getSnapshot())?.revision) return;
-  fleet.world.check('an old query is complete or says so', !isListed && !list.incomplete && `it lacks ${id}`);
+  fleet.world.check('an old query is complete or says so', !isListed && `it lacks ${id}`);
 }
 
 async function readOnce(fleet: BillingFleet, kind: Entities, shape: Shape, id: string): Promise<void> {
@@ -47,8 +47,8 @@ async function readOnce(fleet: BillingFleet, kind: Entities, shape: Shape, id: s
   const api = handlerOf(fleet, kind, shape);
   await unlessTooNew(fleet, () => api.read(id, 'clerk'));
   const response = await api(new Request('http://localhost/subscriptions/-?list=all&limit=100'));
-  const page = (await response.json()) as { items: { id: string }[]; incomplete?: true };
-  const isMissing = response.ok && !page.incomplete && !page.items.some((item) => item.id === id);
+  const page = (await response.json()) as { items: { id: string }[] };
+  const isMissing = response.ok && !page.items.some((item) => item.id === id);
   world.check('an old list is complete or says so', isMissing && `it lacks ${id}`);
   const snapshot = await kind.get(id).getSnapshot();
   if (snapshot?.status !== 'active') return;

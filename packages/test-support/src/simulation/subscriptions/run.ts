@@ -158,7 +158,7 @@ async function checkEntities(fleet: BillingFleet): Promise<void> {
       if (wait && shape.form !== 'fixed')
         oracle.checkTimer(context, wait.before, waiting.timers[0]?.dueAt ?? Infinity, fleet.now);
       const list = kind.list({ state: value });
-      const isMissing = !(await idsOf(list)).includes(id) && !list.incomplete;
+      const isMissing = !(await idsOf(list)).includes(id);
       if (revision === (await kind.get(id).getSnapshot())?.revision)
         world.check('a query follows renamed states', isMissing && `"${value}" lacks ${id}`);
     });
