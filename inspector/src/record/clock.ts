@@ -1,10 +1,4 @@
-/** Returns a `Date` whose `Date.now` reads the time from `now`, and whose new dates read it from `made`. */
-export const dateWithClock = (real: DateConstructor, now: () => number, made = now): DateConstructor =>
-  new Proxy(real, {
-    get: (target, key) => (key === 'now' ? now : Reflect.get(target, key)),
-    apply: () => String(new real(made())),
-    construct: (target, args, subclass) => Reflect.construct(target, args.length > 0 ? args : [made()], subclass),
-  });
+import { replaceClock } from '@synod/statechart/internal';
 
 let zone: { readonly offset: number; readonly name: string | undefined } | undefined;
 
@@ -20,15 +14,14 @@ let depth = 0;
 /** Whether the running code is within `withClock`. */
 export const hasOtherClock = (): boolean => depth > 0;
 
-/** Runs synchronous code in which `Date` reads the time from `now`. */
+/** Runs synchronous code in which `Date` and `Temporal.Now` read the time from `now`. */
 export function withClock<T>(now: () => number, run: () => T): T {
-  const real = Date;
-  globalThis.Date = dateWithClock(real, now);
+  const restore = replaceClock({ now });
   depth++;
   try {
     return run();
   } finally {
     depth--;
-    globalThis.Date = real;
+    restore();
   }
 }

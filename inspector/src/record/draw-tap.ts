@@ -1,7 +1,6 @@
 import type { Draws } from '@synod/protocol/internal/trace';
-import { replaceProperty } from '@synod/statechart/internal';
+import { replaceClock, replaceProperty } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { dateWithClock } from './clock.ts';
 
 /** Receives the random draws and clock readings of running code. */
 export interface DrawTap {
@@ -88,10 +87,9 @@ function patchFormatters(): void {
 }
 
 function replaceDate(): void {
-  const real = Date;
-  const clock = (kind: keyof Draws) => () => draw(kind, () => real.now());
-  const proxy = dateWithClock(real, clock('now'), clock('date'));
-  undoes.push(replaceProperty(globalThis, 'Date', proxy), replaceProperty(real.prototype, 'constructor', proxy));
+  const { now } = Date;
+  const dateArguments = (args: readonly unknown[]) => (args.length > 0 ? args : [draw('date', now)]);
+  undoes.push(replaceClock({ now: () => draw('now', now), dateArguments }));
 }
 
 function install(tap: DrawTap | undefined): void {

@@ -22,6 +22,7 @@ export {
   relayFunctionOf,
   wrapActorActions,
 } from './actor-hooks.ts';
+export { replaceClock } from './ambient/clock-patches.ts';
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
 export { WatchedEnvironment } from './ambient/watched.ts';
 export {

@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VirtualEnvironment } from '../src/ambient/environment.ts';
 import { withVirtualEnvironment } from '../src/ambient/within.ts';
 import { isDate, isPlainDate } from '../src/dates.ts';
@@ -13,10 +13,24 @@ afterEach(() => void vi.useRealTimers());
 
 const descriptors = () => [
   Object.getOwnPropertyDescriptor(globalThis, 'Date'),
-  ...[Date, Date.prototype, RealDate, RealDate.prototype].map((each) =>
+  Object.getOwnPropertyDescriptor(globalThis, 'Temporal'),
+  ...[Temporal, Date, Date.prototype, RealDate, RealDate.prototype].map((each) =>
     Object.entries(Object.getOwnPropertyDescriptors(each)),
   ),
 ];
+
+const virtually = (step: () => void) => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), step);
+
+const clocks: [string, (step: () => void) => void, number][] = [
+  ["a host's clock", (step) => withWallClock(() => 7, step), 7],
+  ['a virtual environment', virtually, 1_767_787_200_000],
+];
+
+test('the zone of Temporal.Now is UTC in a virtual environment', () => {
+  vi.stubEnv('TZ', 'Asia/Tokyo');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  virtually(() => expect(String(Temporal.Now.zonedDateTimeISO())).toBe('2026-01-07T12:00:00+00:00[UTC]'));
+});
 
 describe.each<[string, () => unknown]>([
   ['the real Date', () => {}],
@@ -33,10 +47,18 @@ describe.each<[string, () => unknown]>([
     expect(new StorageEncoder('bill', () => undefined).value([earlier], 'input')).toEqual([new Date(5)]);
   });
 
-  test.each<[string, (step: () => void) => void]>([
-    ["a host's clock", (step) => withWallClock(() => 7, step)],
-    ['a virtual environment', (step) => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), step)],
-  ])('a step under %s restores Date exactly, also if it throws', (_, run) => {
+  test.each(clocks)('Date and Temporal.Now show the time of %s', (_, run, time) => {
+    replaceDate();
+    run(() => {
+      const { Now } = Temporal;
+      const points = [Now.instant(), Now.zonedDateTimeISO('Asia/Tokyo')].map((each) => each.epochMilliseconds);
+      expect([Date.now(), +new Date(), ...points]).toEqual([time, time, time, time]);
+      expect(Date()).toBe(String(new Date(time)));
+      expect(String(Now.plainDateISO('UTC'))).toBe(new Date(time).toISOString().slice(0, 10));
+    });
+  });
+
+  test.each(clocks)('a step under %s restores Date exactly, also if it throws', (_, run) => {
     replaceDate();
     const before = descriptors();
     const fail = () => {

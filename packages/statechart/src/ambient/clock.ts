@@ -1,3 +1,4 @@
+import { clockPatchesFor } from './clock-patches.ts';
 import { ambientState } from './current.ts';
 import type { GlobalPatch } from './replacement.ts';
 import { parseDateAsUtc, withDefaultLocale } from './zone.ts';
@@ -18,13 +19,6 @@ function virtualDateArguments(args: readonly unknown[]): readonly unknown[] {
   return typeof first === 'string' ? [parseDateAsUtc(first)] : args;
 }
 
-/** Creates instances of the real `Date`, so that dates have the same class inside and outside a step. */
-const VirtualDate = new Proxy(TrueDate, {
-  apply: () => new VirtualDate().toString(),
-  construct: (target, args, made) =>
-    Reflect.construct(target, ambientState.environment ? virtualDateArguments(args) : args, made) as object,
-});
-
 /** Formats the virtual time when `format` is called without a date. */
 const VirtualFormat = new Proxy(Intl.DateTimeFormat, {
   apply: (_, __, args) => new VirtualFormat(...(args as [])),
@@ -41,14 +35,16 @@ const VirtualFormat = new Proxy(Intl.DateTimeFormat, {
 });
 
 export const clockPatches: readonly GlobalPatch[] = [
-  { of: globalThis, key: 'Date', by: VirtualDate },
-  { of: TrueDate, key: 'now', by: now },
+  ...clockPatchesFor({
+    now,
+    dateArguments: (args) => (ambientState.environment ? virtualDateArguments(args) : args),
+    timeZone: () => ambientState.environment && 'UTC',
+  }),
   {
     of: TrueDate,
     key: 'parse',
     by: (text: string) => (ambientState.environment ? parseDateAsUtc(String(text)) : trueParse(text)),
   },
-  { of: TrueDate.prototype, key: 'constructor', by: VirtualDate },
   { of: Intl, key: 'DateTimeFormat', by: VirtualFormat },
   {
     of: performance,

@@ -1,8 +1,6 @@
-/// <reference lib="esnext.temporal" />
-
 // Lets `Date` and `Temporal.Now` show the time of a host's clock while a machine's own functions run.
 
-import { replaceProperty } from '../replace-property.ts';
+import { replaceClock } from '../ambient/clock-patches.ts';
 
 type WallClock = () => number;
 
@@ -13,7 +11,7 @@ let isPatched = false;
 export function withWallClock<T>(wall: WallClock | undefined, work: () => T): T {
   const outer = current;
   if (wall === outer) return work();
-  const restore = isPatched ? undefined : patchDate();
+  const restore = isPatched ? undefined : patchClock();
   current = wall;
   try {
     return work();
@@ -26,39 +24,13 @@ export function withWallClock<T>(wall: WallClock | undefined, work: () => T): T 
 /** Promises and callbacks see the real time, because they go on after their step. */
 export const inRealTime = <T>(work: () => T): T => withWallClock(undefined, work);
 
-/** Wraps the present `Date`, which may be that of a test. Returns a function that restores it. */
-function patchDate(): () => void {
-  const own = Date;
-  const ownNow = own.now;
+function patchClock(): () => void {
+  const { now: ownNow } = Date;
   // A clock may itself read `Date.now()`.
-  const now = () => (current ? Math.floor(inRealTime(current)) : ownNow.call(own));
-  const patched = new Proxy(own, {
-    construct: (target, args, made) => Reflect.construct(target, args.length > 0 ? args : [now()], made),
-  });
-  const undoes = [
-    replaceProperty(own, 'now', now),
-    replaceProperty(own.prototype, 'constructor', patched),
-    replaceProperty(globalThis, 'Date', patched),
-  ];
-  // Some browsers lack it.
-  if (globalThis.Temporal) undoes.push(replaceProperty(Temporal, 'Now', temporalNowAt(now)));
+  const restore = replaceClock({ now: () => (current ? Math.floor(inRealTime(current)) : ownNow()) });
   isPatched = true;
   return () => {
     isPatched = false;
-    for (const undo of undoes) undo();
-  };
-}
-
-function temporalNowAt(now: WallClock): typeof Temporal.Now {
-  const { timeZoneId } = Temporal.Now;
-  const instant = () => Temporal.Instant.fromEpochMilliseconds(now());
-  const zoned = (zone: Temporal.TimeZoneLike = timeZoneId()) => instant().toZonedDateTimeISO(zone);
-  return {
-    timeZoneId,
-    instant,
-    zonedDateTimeISO: zoned,
-    plainDateTimeISO: (zone) => zoned(zone).toPlainDateTime(),
-    plainDateISO: (zone) => zoned(zone).toPlainDate(),
-    plainTimeISO: (zone) => zoned(zone).toPlainTime(),
+    restore();
   };
 }
