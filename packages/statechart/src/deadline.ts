@@ -1,8 +1,9 @@
 import type { EventObject, MachineContext } from 'xstate';
-import { isDate } from './dates.ts';
 import { SynodError } from './errors.ts';
 import { warnOnce } from './option-names.ts';
+import { followNextTimer } from './plain-deadlines.ts';
 import { correctTimers } from './plain-timers.ts';
+import { millisecondsOf, type PointInTime, temporalTypeOf } from './temporal.ts';
 
 /** The context and the event from which a delay is computed. */
 export interface DelayArguments<TContext, TEvent> {
@@ -23,6 +24,9 @@ export interface DueAt<TArguments> {
 const DUE_AT = Symbol.for('synod.dueAt');
 const TIME_LEFT = Symbol.for('synod.timeLeft');
 
+/** The key of the function with which the system of a check takes the place of `followNextTimer`. */
+export const FOLLOW_NEXT_TIMER = Symbol.for('synod.followNextTimer');
+
 const SIMULATED_CLOCK =
   "cron and deadline read Date.now(), which XState's SimulatedClock does not move, so they fire at wrong times. Use the fake timers of your test runner without that clock, or a system with createVirtualClock.";
 
@@ -33,10 +37,15 @@ export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArgume
     return Math.max(0, dueAt(args, now) - now);
   };
   const delay = (args: TArguments) => {
+    const { self, system, context } = Object(args);
     // Of XState's clocks, only `SimulatedClock` has this method.
-    if (Object(args).self?.clock?.increment) warnOnce('CLOCK_UNSUPPORTED', SIMULATED_CLOCK);
-    correctTimers(Object(args).system?.scheduler);
-    return timeLeft(args);
+    if (self?.clock?.increment) warnOnce('CLOCK_UNSUPPORTED', SIMULATED_CLOCK);
+    correctTimers(system?.scheduler);
+    const delayMs = timeLeft(args);
+    const follow = system?.[FOLLOW_NEXT_TIMER] ?? (system?.scheduler && !system.scheduler.timingOf && followNextTimer);
+    if (follow && !dueAt.isSchedule && Object.values(self?.logic?.implementations?.delays ?? {}).includes(delay))
+      follow({ until: dueAt, self, startedAt: Date.now() }, context, delayMs);
+    return delayMs;
   };
   return Object.assign(delay, { [DUE_AT]: dueAt, [TIME_LEFT]: timeLeft });
 }
@@ -48,24 +57,26 @@ export const pureDelayOf = (delay: unknown): unknown => Object(delay)[TIME_LEFT]
 export const dueAtOf = (delay: unknown): DueAt<unknown> | undefined => Object(delay)[DUE_AT];
 
 /** Names the kind of a value that is no time. The value itself may be secret. */
-export const kindOfNonNumber = (value: unknown): string =>
-  value == null || typeof value === 'number' ? String(value) : `a value of the type ${typeof value}`;
+export function kindOfNonNumber(value: unknown): string {
+  if (value == null || typeof value === 'number') return String(value);
+  return `a value of the type ${temporalTypeOf(value)?.replace(/^/, 'Temporal.') ?? typeof value}`;
+}
 
 /**
  * A delay that ends at a point in time: `delays: { periodEnd: deadline(({ context }) => context.periodEnd) }`.
- * `time` returns a `Date` or milliseconds since 1970. It runs when the timer starts. A past time is due at once.
+ * `time` returns a `Date`, a `Temporal.Instant` or `ZonedDateTime`, or milliseconds since 1970. A past time is due at
+ * once. A waiting deadline of `delays` moves if a step changes the time that `time` gives for the context.
  * An entity or a persisted actor stores the time, so no restart moves it, and no migration unless it says so.
  */
 export function deadline<TContext extends MachineContext, TEvent extends EventObject>(
-  time: (args: DelayArguments<TContext, TEvent>) => Date | number,
+  time: (args: DelayArguments<TContext, TEvent>) => PointInTime,
 ): (args: DelayArguments<TContext, TEvent>) => number {
   if (typeof time !== 'function')
     throw new SynodError('DELAY_INVALID', 'deadline needs a function; write deadline(({ context }) => context.dueAt).');
   return delayUntil((args) => {
-    const given: unknown = time(args);
-    const dueAt = isDate(given) ? given.getTime() : given;
+    const dueAt = millisecondsOf(time(args));
     if (typeof dueAt === 'number' && !Number.isNaN(dueAt)) return dueAt;
-    const text = `A deadline is ${kindOfNonNumber(dueAt)}; return a valid Date, or milliseconds since 1970.`;
+    const text = `A deadline is ${kindOfNonNumber(dueAt)}; return a point in time: a valid Date, a Temporal.Instant or ZonedDateTime, or milliseconds since 1970.`;
     throw new SynodError('DELAY_INVALID', text);
   });
 }

@@ -3,9 +3,12 @@ import { dueAtOf, kindOfNonNumber } from '../deadline.ts';
 import { SynodError } from '../errors.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { InternalActor } from './internals.ts';
+import { AFTER_TIMER_PREFIX } from './record.ts';
+import type { HostedTimer } from './scheduler.ts';
 
-// XState passes a host only the length of a delay. It raises the event at once if that length is no number, and the
-// host cannot tell this from a `raise` without a delay. So a host computes delays itself, inside XState's actions.
+// XState passes a host only the length of a delay. It raises the event at once if that length is no number, even for
+// an `after`, and the host cannot tell this from a `raise` without a delay.
+// So a host computes delays itself, inside XState's actions.
 
 export interface Timing {
   readonly delayMs: number;
@@ -17,12 +20,19 @@ export interface Timing {
   readonly time?: number | undefined;
   /** The name of the delay, if it is a schedule. */
   readonly schedule?: string | undefined;
+  /** The name of the delay, if it is a `deadline`. Only with it can a restored timer move. */
+  readonly deadline?: string | undefined;
+  /** When a `deadline` started, if it is never due. For other timers, that is `dueAt - delayMs`. */
+  readonly startedAt?: number | undefined;
 }
 
 /** The part of a host's scheduler that the actions use. */
 interface Scheduler {
-  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined;
-  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): void;
+  /** Whether the host computes this delay. It leaves the others to XState. */
+  computes(machine: AnyStateMachine, delay: unknown): boolean;
+  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): Timing | undefined;
+  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): HostedTimer;
+  watchStarted(timer: HostedTimer, context: unknown): void;
 }
 
 /** A key of `after`, or the option `delay` of `raise` or `sendTo`, as a number or a function. */
@@ -42,25 +52,39 @@ export const LONG_AGO_MS = 30 * 365 * 86_400_000;
 export const isInSeconds = (time: number, now: number): boolean =>
   time >= 1e9 && time < 1e10 && time < now - LONG_AGO_MS;
 
+const delayInvalid = (machine: AnyStateMachine, delay: unknown, fault: string): SynodError =>
+  new SynodError('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${fault}.`);
+
+/** The timer of a `deadline` that has started at `start`, and gives `time` now. @throws SynodError `DELAY_INVALID`. */
+export function timingAt(machine: AnyStateMachine, delay: unknown, time: number, start: number, now: number): Timing {
+  if (isInSeconds(time, now))
+    throw delayInvalid(machine, delay, 'is a deadline in seconds since 1970; multiply it by 1000');
+  const dueAt = Math.max(start, now, time);
+  const deadline = typeof delay === 'string' ? delay : undefined;
+  const startedAt = dueAt === Infinity ? start : undefined;
+  return { delayMs: dueAt - start, dueAt, isDeadline: true, time, deadline, startedAt };
+}
+
 /**
  * Computes the timer of a delay that starts at `now`. A schedule skips the times up to `firedAt`.
+ * Returns undefined if the function gives no delay, which only an `after` must.
  * @throws SynodError `DELAY_INVALID`.
  */
 export function timingOf(
   machine: AnyStateMachine,
   delay: unknown,
   args: readonly unknown[],
+  isAfter: boolean,
   now: number,
   firedAt = now,
-): Timing {
-  const refusal = (fault: string) => new SynodError('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${fault}.`);
+): Timing | undefined {
+  const refusal = (fault: string) => delayInvalid(machine, delay, fault);
   const given = implementationOf(machine, delay);
   const until = dueAtOf(given);
   if (until) {
     const time = until(args[0], Math.max(now, firedAt));
+    if (!until.isSchedule) return timingAt(machine, delay, time, now, now);
     const dueAt = Math.max(now, time);
-    if (isInSeconds(time, now)) throw refusal('is a deadline in seconds since 1970; multiply it by 1000');
-    if (!until.isSchedule) return { delayMs: dueAt - now, dueAt, isDeadline: true, time };
     if (until.catchUp && typeof delay !== 'string')
       throw refusal('has catchUp, which needs a name; add it to setup({ delays })');
     return { delayMs: dueAt - now, dueAt, isDeadline: true, schedule: typeof delay === 'string' ? delay : undefined };
@@ -70,8 +94,10 @@ export function timingOf(
     return { delayMs: Math.max(0, length), dueAt: now + Math.max(0, length) };
   if (typeof delay === 'string' && !(delay in machine.implementations.delays))
     throw refusal('is unknown; add it to setup({ delays })');
-  const advice = length == null ? '0 to fire at once' : 'use deadline() for a date';
-  throw refusal(`is ${kindOfNonNumber(length)}; return milliseconds, or ${advice}`);
+  if (length != null && length !== false)
+    throw refusal(`is ${kindOfNonNumber(length)}; return milliseconds, or use deadline() for a date`);
+  if (isAfter) throw refusal(`is ${kindOfNonNumber(length)}; return milliseconds, or 0 to fire at once`);
+  return undefined;
 }
 
 /** The types of the events that a machine delays by a deadline or a schedule. */
@@ -89,6 +115,7 @@ interface Sending {
 
 /** The private parts of XState's built-in actions (5.19 to 5.33). */
 interface BuiltIn {
+  readonly event?: unknown;
   readonly delay?: unknown;
   /** Set for `enqueueActions`, whose `resolve` returns further actions. */
   readonly collect?: unknown;
@@ -104,7 +131,7 @@ interface BuiltIn {
 }
 
 const hooked = new WeakSet<object>();
-const timings = new WeakMap<Sending, Timing>();
+const timings = new WeakMap<Sending, readonly [Timing, context: unknown]>();
 
 /** Undefined for an actor that runs outside a host. */
 function schedulerOf({ system }: AnyActorScope): Scheduler | undefined {
@@ -128,26 +155,24 @@ function hookAction(given: unknown): void {
   const { resolve, execute, delay, collect } = action;
   if (!resolve || (delay === undefined && !collect) || hooked.has(action) || Object.isFrozen(action)) return;
   hooked.add(action);
+  const isAfter = String(Object(action.event).type).startsWith(AFTER_TIMER_PREFIX);
   action.resolve = (scope, snapshot, args, params, options, extra) => {
     const scheduler = schedulerOf(scope);
-    const timing = collect ? undefined : scheduler?.timingOf(snapshot.machine, delay, [args, params]);
-    const result = resolve(
-      scope,
-      snapshot,
-      args,
-      params,
-      timing ? { ...options, delay: timing.delayMs } : options,
-      extra,
-    );
-    if (timing) timings.set(result[1], timing);
+    const isComputed = !collect && scheduler?.computes(snapshot.machine, delay);
+    const timing = isComputed ? scheduler?.timingOf(snapshot.machine, delay, [args, params], isAfter) : undefined;
+    const result = resolve(scope, snapshot, args, params, isComputed ? { ...options, delay: timing?.delayMs } : options, extra);
+    if (timing) timings.set(result[1], [timing, snapshot.context]);
     if (scheduler) result[2]?.forEach(hookAction);
     return result;
   };
   if (collect) return;
   action.execute = (scope, sending) => {
-    const timing = timings.get(sending);
+    const [timing, context] = timings.get(sending) ?? [];
     if (!timing) return execute(scope, sending);
     const source = scope.self as unknown as InternalActor;
-    scope.defer(() => schedulerOf(scope)?.set(source, sending.to ?? source, sending.event, timing, sending.id));
+    scope.defer(() => {
+      const scheduler = schedulerOf(scope) as Scheduler;
+      scheduler.watchStarted(scheduler.set(source, sending.to ?? source, sending.event, timing, sending.id), context);
+    });
   };
 }

@@ -1,5 +1,6 @@
-import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { AnyMachineSnapshot } from 'xstate';
 import { describeError } from '../errors.ts';
+import { UNKNOWN_EVENT } from '../waiting-deadline.ts';
 import { spawnChild } from '../xstate.ts';
 import { type Timing, timingOf } from './delays.ts';
 import type { ActiveInvoke } from './fit-children.ts';
@@ -9,16 +10,6 @@ import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { withWallClock } from './wall-clock.ts';
 
 // Sets up the delays, invokes and eventless transitions that the states of a restored actor have gained.
-
-export const INIT: EventObject = { type: 'xstate.init' };
-
-/** A placeholder for the event that entered a state, which is not stored. */
-const UNKNOWN_EVENT = new Proxy(INIT, {
-  get(event, field) {
-    if (field in event || typeof field === 'symbol') return event[field as 'type'];
-    throw new Error(`it reads event.${field}, but the event that entered the state is not stored`);
-  },
-});
 
 export function explained<T>(what: string, work: () => T): T {
   try {
@@ -43,7 +34,7 @@ export function timingAfter(
   firedAt: number | undefined,
 ): Timing {
   const { machine } = actor._snapshot as AnyMachineSnapshot;
-  const compute = () => timingOf(machine, delay, [argumentsOf(actor)], startedAt, firedAt);
+  const compute = () => timingOf(machine, delay, [argumentsOf(actor)], true, startedAt, firedAt) as Timing;
   return explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, () =>
     withWallClock(() => startedAt, compute),
   );

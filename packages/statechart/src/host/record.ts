@@ -128,6 +128,10 @@ export interface TimerRecord {
   readonly time?: number;
   /** The name of the delay, if it is a schedule. */
   readonly schedule?: string;
+  /** The name of the `deadline` of a `raise` or `sendTo`. The id of an `after` timer has it already. */
+  readonly deadline?: string;
+  /** When a `deadline` started, if it is never due. */
+  readonly startedAt?: number;
 }
 
 export type MachineStateNode = AnyStateMachine['root'];

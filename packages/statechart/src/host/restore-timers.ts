@@ -102,8 +102,10 @@ export class RestoredTimers {
       dueAt,
       isDeadline,
       time,
+      startedAt,
     } = migrated.timer as DecodedTimer;
-    const stored: Timing = { delayMs, dueAt, isDeadline, time };
+    const deadline = delay && migrated.isDeadline ? String(delay.delay) : migrated.timer.deadline;
+    const stored: Timing = { delayMs, dueAt, isDeadline, time, deadline, startedAt };
     const compute = () => delay && this.#changed(source, delay, stored);
     // Only the code can change a fixed schedule. Its waiting run stays if the new one has that time too.
     const wasSchedule = isDeadline && time === undefined;

@@ -1,6 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
+import { INIT } from '../waiting-deadline.ts';
 import type { ActorHost } from './actor-host.ts';
 import { StorageDecoder } from './decoder.ts';
 import { ContextConverter } from './dropped.ts';
@@ -17,7 +18,7 @@ import {
   migrateTimers,
 } from './fit-timers.ts';
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
-import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
+import { addChild, explained, hasNewAlways } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {

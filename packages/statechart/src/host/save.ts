@@ -142,7 +142,7 @@ class Saving {
   }
 
   #timer(timer: HostedTimer, at: number): TimerRecord {
-    const { source, target, id, isReplaced, time, schedule } = timer;
+    const { source, target, id, isReplaced, time, schedule, deadline, startedAt } = timer;
     const from = this.#places.get(source);
     from?.timerIds.push(id);
     if (timer.record && !isReplaced) return timer.record;
@@ -157,11 +157,14 @@ class Saving {
     };
     if (timer.isDeadline) Object.assign(record, { isDeadline: true }, time !== undefined && { time });
     if (schedule !== undefined) Object.assign(record, { schedule: escapeText(schedule) });
-    const receiver = id?.startsWith(AFTER_TIMER_PREFIX) ? undefined : this.#tree.snapshotOf(target);
+    if (startedAt !== undefined) Object.assign(record, { startedAt });
+    const isAfter = id?.startsWith(AFTER_TIMER_PREFIX);
+    if (typeof deadline === 'string' && !isAfter) Object.assign(record, { deadline: escapeText(deadline) });
+    const receiver = isAfter ? undefined : this.#tree.snapshotOf(target);
     if (receiver && isMachineSnapshot(receiver) && handlesEvent(receiver.machine, timer.event.type))
       Object.assign(record, { isHandled: true });
     if (isReplaced) return Object.assign(record, { replaced: true as const });
-    if (source === this.#tree.root && id?.startsWith(AFTER_TIMER_PREFIX)) timer.record = record;
+    if (source === this.#tree.root && isAfter) timer.record = record;
     return record;
   }
 

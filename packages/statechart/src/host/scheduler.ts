@@ -1,6 +1,7 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { type DueAt, dueAtOf } from '../deadline.ts';
-import { delayLabelOf, implementationOf, isSchedule, LONG_AGO_MS, type Timing, timingOf } from './delays.ts';
+import { followDeadline, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
+import { delayLabelOf, implementationOf, isSchedule, LONG_AGO_MS, type Timing, timingAt, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import type { FiredTimes, TimerRecord } from './record.ts';
 import { SchedulePositions } from './schedule-positions.ts';
@@ -48,23 +49,38 @@ const KEPT_DEADLINES = 16;
 
 const keyOf = (source: InternalActor, id: string): string => `${source.sessionId}.${id}`;
 
+const contextOf = (actor: InternalActor): unknown => Object(actor._snapshot).context;
+
 const placeOf = (timer: HostedTimer): string | HostedTimer =>
   timer.id === undefined || timer.isReplaced ? timer : keyOf(timer.source, timer.id);
 
 /** Replaces XState's scheduler. It has the same rules, but it can list all timers, and undo the changes of a step. */
 export class UndoableScheduler {
-  /** The step that is being taken. */
-  transaction: StepTransaction | undefined;
   fired: FiredTimes | undefined;
   /** Created when the first timer of a schedule ends. */
   positions: SchedulePositions | undefined;
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
+  #transaction: StepTransaction | undefined;
   #count = 0;
+  /** The number of timers that have a `deadline`. */
+  #deadlines = 0;
+  /** The deadlines of the actors that the current step has reached, each with the context that it has seen. */
+  #watched: Map<HostedTimer, readonly [WaitingDeadline, context: unknown]> | undefined;
   #sorted: readonly HostedTimer[] | undefined;
 
   constructor(host: TimerHost) {
     this.#host = host;
+  }
+
+  /** The step that is being taken. */
+  get transaction(): StepTransaction | undefined {
+    return this.#transaction;
+  }
+
+  set transaction(step: StepTransaction | undefined) {
+    this.#transaction = step;
+    this.#watched = undefined;
   }
 
   /** The timers, in the order in which they were set. */
@@ -77,7 +93,7 @@ export class UndoableScheduler {
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
     const entries = this.timers.map(
-      ({ delayMs: delay, dueAt, isReplaced, isDeadline, time, schedule, record: _, ...timer }, at) => [
+      ({ delayMs: delay, dueAt, isReplaced, isDeadline, time, schedule, deadline, startedAt, record: _, ...timer }, at) => [
         keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
         { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
       ],
@@ -85,21 +101,21 @@ export class UndoableScheduler {
     return { _scheduledEvents: Object.fromEntries(entries) };
   }
 
-  /**
-   * Computes a delay that starts now. A host that stores its actor refuses invalid delays.
-   * In other hosts, it returns undefined for all but deadlines, to leave them to XState.
-   * @throws SynodError `DELAY_INVALID`.
-   */
-  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined {
+  /** A host that stores its actor refuses invalid delays. Other hosts leave all but deadlines to XState. */
+  computes(machine: AnyStateMachine, delay: unknown): boolean {
+    return this.#host.defersEffects || !!dueAtOf(implementationOf(machine, delay));
+  }
+
+  /** Computes a delay that starts now, if there is one. @throws SynodError `DELAY_INVALID`. */
+  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): Timing | undefined {
     const until = dueAtOf(implementationOf(machine, delay));
-    if (!this.#host.defersEffects && !until) return undefined;
     const now = this.#host.wallTime();
-    const compute = () => timingOf(machine, delay, args, now, this.fired?.schedule);
+    const compute = () => timingOf(machine, delay, args, isAfter, now, this.fired?.schedule);
     // The cron library reads the clock without need, and `checkUpgrade` cannot compare a step that does.
     if (until?.isSchedule)
       return withWallClock(
         () => now,
-        () => this.#nextRun(machine, until, args[0], compute()),
+        () => this.#nextRun(machine, until, args[0], compute() as Timing),
       );
     return compute();
   }
@@ -144,18 +160,59 @@ export class UndoableScheduler {
     this.set(source, target, event, { delayMs, dueAt: 0 }, id);
   }
 
-  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): void {
-    const { delayMs, isDeadline, time, schedule } = timing;
+  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): HostedTimer {
+    const { delayMs, isDeadline, time, schedule, deadline, startedAt } = timing;
     if (time !== undefined && delayMs === 0) this.#checkDeadline(event, time);
     if (schedule !== undefined) this.#checkSingleUse(source, schedule);
     // A length counts from the end of the step, in which a delay may have read the clock.
     const dueAt = isDeadline ? timing.dueAt : this.#host.wallTime() + delayMs;
     this.#replace(source, id);
-    this.arm(
-      { source, target, event, id, delayMs, dueAt, isDeadline, time, schedule, isReplaced: false, record: undefined },
-      delayMs,
-    );
+    const timer = { source, target, event, id, delayMs, dueAt, isDeadline, time, schedule, deadline, startedAt, isReplaced: false, record: undefined };
+    this.arm(timer, delayMs);
     if (this.transaction) this.transaction.isDirty = true;
+    return timer;
+  }
+
+  /** Notes the times that the waiting deadlines of an actor give. Call it before the actor gets an event. */
+  watchDeadlines(actor: InternalActor): void {
+    if (this.#deadlines === 0) return;
+    for (const { timer } of this.#armed.values()) if (timer.source === actor) this.#watch(timer, contextOf(actor));
+  }
+
+  /** A deadline that has started with `context` follows the later assignments of its step. */
+  watchStarted(timer: HostedTimer, context: unknown): void {
+    if (context !== contextOf(timer.source)) this.#watch(timer, context);
+  }
+
+  #watch(timer: HostedTimer, context: unknown): void {
+    const { source: self, deadline, dueAt, delayMs } = timer;
+    if (deadline === undefined || this.#watched?.has(timer)) return;
+    const until = dueAtOf(implementationOf(self.logic as AnyStateMachine, deadline));
+    // A later release of the app may have given the name to another kind of delay.
+    if (!until || until.isSchedule) return;
+    const startedAt = dueAt === Infinity ? (timer.startedAt ?? this.#host.wallTime()) : dueAt - delayMs;
+    this.#watched ??= new Map();
+    this.#watched.set(timer, [watchDeadline({ until, self, startedAt }, context), context]);
+  }
+
+  /** Moves the deadlines whose time a step has changed. @throws SynodError `DELAY_INVALID`. */
+  moveDeadlines(step: StepTransaction): void {
+    const watched = this.#watched;
+    if (!watched || step.failure) return;
+    // The custom actions of an actor that is not stored may change its context in place.
+    const mayMutate = step.hasActed && !this.#host.defersEffects;
+    for (const [timer, [before, seen]] of watched) {
+      const armed = this.#armed.get(placeOf(timer));
+      const context = contextOf(timer.source);
+      if (armed?.timer !== timer || timer.isReplaced || (context === seen && !mayMutate)) continue;
+      const [, time] = followDeadline(before, context);
+      if (time === undefined) continue;
+      const now = this.#host.wallTime();
+      const timing = timingAt(timer.source.logic as AnyStateMachine, timer.deadline, time, before.startedAt, now);
+      if (time <= now) this.#checkDeadline(timer.event, time);
+      this.#remove(armed);
+      this.arm({ ...timer, ...timing, record: undefined }, timing.dueAt - now);
+    }
   }
 
   /** Sets a timer to fire in `leftMs` milliseconds. */
@@ -202,6 +259,7 @@ export class UndoableScheduler {
   clear(): void {
     for (const { handle } of this.#armed.values()) handle.cancel();
     this.#armed.clear();
+    this.#deadlines = 0;
     this.#sorted = undefined;
   }
 
@@ -213,7 +271,7 @@ export class UndoableScheduler {
     const own = snapshot._nodes.flatMap(({ after }) => after).find(({ eventType }) => eventType === id);
     if (!own || snapshot.status !== 'active' || !isSchedule(snapshot.machine, own.delay)) return;
     const args = { context: snapshot.context, event, self: source, system: source.system };
-    this.set(source, source, timer.event, this.timingOf(snapshot.machine, own.delay, [args]) as Timing, id);
+    this.set(source, source, timer.event, this.timingOf(snapshot.machine, own.delay, [args], true) as Timing, id);
   }
 
   /** Reports a schedule with `catchUp` that has two timers at once, because they share one position. */
@@ -238,11 +296,12 @@ export class UndoableScheduler {
 
   #put(armed: Armed): void {
     this.#armed.set(placeOf(armed.timer), armed);
+    if (armed.timer.deadline !== undefined) this.#deadlines++;
     this.#sorted = undefined;
   }
 
   #delete(timer: HostedTimer): void {
-    this.#armed.delete(placeOf(timer));
+    if (this.#armed.delete(placeOf(timer)) && timer.deadline !== undefined) this.#deadlines--;
     this.#sorted = undefined;
   }
 

@@ -1,4 +1,5 @@
 import type { EventObject } from 'xstate';
+import type { WaitingDeadline } from '../waiting-deadline.ts';
 import { notAnActorError } from './failures.ts';
 import type { PureActorRef } from './open-world.ts';
 
@@ -11,6 +12,7 @@ export interface TimerRequest {
   readonly delay: number;
   /** Undefined if the chart gives the timer no id. */
   readonly id: string | undefined;
+  readonly waiting: WaitingDeadline | undefined;
 }
 
 /** The operations that built-in actions perform on actors and timers. */
@@ -28,19 +30,19 @@ export interface ActionHost {
 }
 
 /** Executes an action in the same order as XState 5.33, which defers most effects until after the macrostep. */
-export function performAction(host: ActionHost, ref: PureActorRef, type: string, params: Params): void {
+export function performAction(host: ActionHost, ref: PureActorRef, type: string, params: Params, waiting?: WaitingDeadline): void {
   switch (type) {
     case 'xstate.emit':
       return host.defer(ref, () => host.emit(ref, params.event as EventObject));
     case 'xstate.raise': {
       const { delay } = params;
-      if (typeof delay === 'number') host.defer(ref, () => host.arm(ref, timerRequestOf(params, ref, delay)));
+      if (typeof delay === 'number') host.defer(ref, () => host.arm(ref, timerRequestOf(params, ref, delay, waiting)));
       return;
     }
     case 'xstate.cancel':
       return host.defer(ref, () => host.cancel(ref, params.sendId as string));
     case 'xstate.sendTo':
-      return host.defer(ref, () => sendTo(host, ref, params));
+      return host.defer(ref, () => sendTo(host, ref, params, waiting));
     case 'xstate.spawnChild': {
       const child = params.actorRef as PureActorRef | undefined;
       if (child) host.defer(ref, () => host.begin(child));
@@ -58,17 +60,18 @@ export function performAction(host: ActionHost, ref: PureActorRef, type: string,
   }
 }
 
-const timerRequestOf = ({ id, event }: Params, target: PureActorRef, delay: number): TimerRequest => ({
+const timerRequestOf = ({ id, event }: Params, target: PureActorRef, delay: number, waiting: WaitingDeadline | undefined): TimerRequest => ({
   target,
   event: event as EventObject,
   delay,
   id: id as string | undefined,
+  waiting,
 });
 
-function sendTo(host: ActionHost, ref: PureActorRef, params: Params): void {
+function sendTo(host: ActionHost, ref: PureActorRef, params: Params, waiting: WaitingDeadline | undefined): void {
   const target = params.to as PureActorRef;
   const { delay } = params;
-  if (typeof delay === 'number') return host.arm(ref, timerRequestOf(params, target, delay));
+  if (typeof delay === 'number') return host.arm(ref, timerRequestOf(params, target, delay, waiting));
   const event = params.event as EventObject & { readonly data?: unknown };
   const { id } = ref;
   if (typeof Object(target)._send !== 'function') throw notAnActorError(id, event.type);

@@ -4,6 +4,7 @@ import { assert } from '../assert.ts';
 import { dialectOf } from '../dialect.ts';
 import { markPunctual } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
+import { followDeadline } from '../waiting-deadline.ts';
 import type { TimerRequest } from './actions.ts';
 import { delayInvalidError, systemIdTakenError } from './failures.ts';
 import { logicKindOf } from './logic.ts';
@@ -184,11 +185,28 @@ export class ActorTreeDraft {
     return this.#now;
   }
 
-  arm(source: PureActorRef, { target, event, delay, id }: TimerRequest): void {
+  arm(source: PureActorRef, { target, event, delay, id, waiting }: TimerRequest): void {
     const name = id ?? `${event.type}#${this.count(`${pathOf(source)}>${event.type}`)}`;
     if (!Number.isFinite(delay)) throw delayInvalidError((source.logic as AnyStateMachine).id, name, delay);
     const timer = { source, target, id: name, isNamed: id !== undefined, event, dueMs: Math.max(0, delay) };
-    this.#timers = withTimerAdded(this.#timers, { current: true, token: timer, ...timer });
+    this.#timers = withTimerAdded(this.#timers, { current: true, token: timer, waiting, ...timer });
+  }
+
+  /** Moves the deadlines of an actor whose time its last step has changed. */
+  moveDeadlines(source: PureActorRef): void {
+    for (const timer of this.#timers) {
+      if (!timer.waiting || timer.source !== source || !timer.current) continue;
+      const [waiting, time] = followDeadline(timer.waiting, this.snapshotOf(source).context);
+      if (waiting === timer.waiting) continue;
+      if (time === undefined) {
+        this.#timers = this.#timers.map((each) => (each === timer ? { ...timer, waiting } : each));
+        continue;
+      }
+      const dueMs = Math.max(0, time - Date.now());
+      if (dueMs === Infinity) throw delayInvalidError((source.logic as AnyStateMachine).id, timer.id, dueMs);
+      const others = this.#timers.filter((each) => each !== timer);
+      this.#timers = withTimerAdded(others, { ...timer, dueMs, token: {}, waiting });
+    }
   }
 
   cancel(source: PureActorRef, id: string): void {

@@ -1,6 +1,7 @@
 import type { AnyActorLogic, AnyActorRef, AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { parentOf } from '../actor.ts';
 import type { TransitionRef } from '../chart.ts';
+import type { WaitingDeadline } from '../waiting-deadline.ts';
 import type { DecisionCall } from './decisions.ts';
 import type { LogicKind } from './logic.ts';
 
@@ -35,8 +36,10 @@ export interface PureTimer {
   readonly dueMs: number;
   /** Whether the timer can still be cancelled. XState forgets a timer once another with its id is set or fires. */
   readonly current: boolean;
-  /** Identifies the timer in later states. */
+  /** Identifies the timer in later states. A deadline that moves gets a new token. */
   readonly token: object;
+  /** Set for a `deadline` that follows the context. */
+  readonly waiting?: WaitingDeadline | undefined;
 }
 
 /** The immutable state of a machine, its children and its timers. */

@@ -3,6 +3,7 @@ import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } fr
 import { VirtualEnvironment } from '../ambient/environment.ts';
 import { assert } from '../assert.ts';
 import type { SynodError } from '../errors.ts';
+import { type StartedDeadline, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
 import type { CalledAction } from '../with-executor.ts';
 import { type ActionHost, performAction, type TimerRequest } from './actions.ts';
 import { ActorTreeDraft } from './draft.ts';
@@ -34,6 +35,8 @@ export class StepExecution implements ActionHost {
   readonly #queues = new Map<PureActorRef, ActorWorkQueue>();
   #events = 0;
   #from: StartingPoint | undefined;
+  /** The deadline of the next action. */
+  #nextDeadline: WaitingDeadline | undefined;
   readonly #record: PureStepRecorder;
 
   constructor(shared: SharedStepState<StepExecution>, world: ActorTreeState) {
@@ -125,11 +128,17 @@ export class StepExecution implements ActionHost {
     this.#record.emitted({ path: pathOf(ref), event });
   }
 
+  followNextTimer(started: StartedDeadline, context: unknown): void {
+    this.#nextDeadline = watchDeadline(started, context);
+  }
+
   /** Executes an action, or defers it until its actor has started. */
   act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
     const runs = exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params]);
+    const waiting = this.#nextDeadline;
+    this.#nextDeadline = undefined;
     const task = () => {
-      if (type.startsWith('xstate.')) return performAction(this, ref, type, params as Record<string, unknown>);
+      if (type.startsWith('xstate.')) return performAction(this, ref, type, params as Record<string, unknown>, waiting);
       const { context } = info as Pick<AnyMachineSnapshot, 'context'>;
       this.#record.action({ path: pathOf(ref), type, params, context, ...(runs && { hasRun: true }) });
       if (runs) silenced(exec)(info as never, params);
@@ -269,6 +278,7 @@ export class StepExecution implements ActionHost {
     this.draft.set(ref, { snapshot });
     const tasks = this.#queues.get(ref)?.deferred;
     for (let task = tasks?.shift(); task; task = tasks?.shift()) task();
+    if (snapshot.status === 'active') this.draft.moveDeadlines(ref);
     const parent = parentOf(ref) as PureActorRef | undefined;
     const { id } = ref;
     if (snapshot.status === 'active') {
