@@ -218,6 +218,7 @@ export class HostedActor implements Interceptor, ActorTree {
     this.keeper?.beginStep(step);
     try {
       this.#watched(this.root.logic as AnyStateMachine, () => work(step));
+      this.scheduler.moveDeadlines(step);
       if (!step.failure) this.#host.endStep?.(this, step);
     } catch (error) {
       step.failure ??= { error };
@@ -363,6 +364,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const { system } = source ?? target;
     system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
     if (!isInterceptedBy(target, this)) return target._send(event);
+    this.scheduler.watchDeadlines(target);
     try {
       if (event === step.outsideEvent && source) event = eventForChild(this.snapshot.machine, target.logic, event);
     } catch (error) {
