@@ -103,7 +103,8 @@ export class ContextChanges {
     if (isVueRef(value)) return this.#list(vueRefValue(value), depth, content);
     const leaf = encodeLeafObject(value);
     // The attributes of a DOM node are not the machine's data.
-    if (leaf) return void content.push(leaf.$ === 'date' || leaf.$ === 'url' ? leaf.text : value);
+    if (leaf)
+      return void content.push(leaf.$ === 'date' || leaf.$ === 'temporal' || leaf.$ === 'url' ? leaf.text : value);
     const hasKeys = isMap(value);
     if (!hasKeys && !isSet(value)) return this.#listFields(value, depth + INSTANCE_LEVELS - 1, content);
     content.push(Reflect.get((hasKeys ? Map : Set).prototype, 'size', value));

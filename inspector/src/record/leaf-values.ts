@@ -1,4 +1,4 @@
-import { isDate, isPlainDate, isPromise } from '@synod/statechart/internal';
+import { isDate, isPlainDate, isPromise, temporalTypeOf } from '@synod/statechart/internal';
 import type { EncodedValue, TaggedValue } from '../model/app/values.ts';
 import { inheritedValue } from './quiet-reads.ts';
 
@@ -38,6 +38,8 @@ export function encodeLeafObject(value: object): TaggedValue | undefined {
     const name = isPlainDate(value) ? 'Date' : classNameOf(value);
     return { $: 'date', text: new Date(value).toJSON() ?? 'Invalid Date', ...(name !== 'Date' && { name }) };
   }
+  const type = temporalTypeOf(value);
+  if (type) return { $: 'temporal', type, text: String(value) };
   if (value instanceof RegExp) return { $: 'regexp', text: String(value) };
   if (value instanceof URL) return { $: 'url', text: Reflect.get(URL.prototype, 'href', value) };
   if (value instanceof Blob)

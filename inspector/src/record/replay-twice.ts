@@ -1,5 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { isDate, isError, isMap, isSet } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isSet, isTemporal } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { looksGenerated, RANDOM_UUID } from '../model/app/generated-values.ts';
 import { withClock } from './clock.ts';
@@ -65,7 +65,11 @@ const isClose = (actual: unknown, value: unknown): boolean =>
   Math.abs(Number(actual) / value - 1) < RELATIVE_TOLERANCE;
 
 const comparable = (value: unknown): unknown =>
-  isDate(value) || value instanceof URL ? value.toJSON() : ArrayBuffer.isView(value) ? String(value) : value;
+  isDate(value) || value instanceof URL
+    ? value.toJSON()
+    : ArrayBuffer.isView(value) || isTemporal(value)
+      ? String(value)
+      : value;
 
 /** The words of a text, grouped by the spaces between them. */
 const wordsOf = (text: string): readonly string[][] =>

@@ -179,6 +179,18 @@ export { isSqlActor, sqlFunctionOf, withSqlFunction } from './sql-actor.ts';
 export type { TakenTransitions } from './step.ts';
 export { checkSupported, isXState4, isXState6, refuseXState6, xstate4Error, xstate6Error } from './supported.ts';
 export { markSystemActor, type SystemActorKind, systemActorKindOf } from './system-actor.ts';
+export {
+  isTemporal,
+  isTemporalType,
+  millisecondsOf,
+  type PointInTime,
+  TEMPORAL_TYPES,
+  type TemporalType,
+  temporalFrom,
+  temporalKeyOf,
+  temporalOn,
+  temporalTypeOf,
+} from './temporal.ts';
 export { VirtualTimers } from './virtual-timers.ts';
 export { withWildcardFallback } from './wildcard-fallback.ts';
 export { withExecutor } from './with-executor.ts';

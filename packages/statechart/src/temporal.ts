@@ -52,6 +52,10 @@ export function temporalFrom(type: unknown, text: unknown): object {
   }
 }
 
+/** The value of a type at the start of a day in UTC, such as `2030-01-01`. A duration gets `days`. */
+export const temporalOn = (type: TemporalType, day: string, days: number): object =>
+  temporalFrom(type, type === 'Duration' ? `P${days}D` : `${day}T00:00+00:00[UTC]`);
+
 /** Converts a `PointInTime` to milliseconds since 1970, and returns any other value as it is. */
 export function millisecondsOf(value: unknown): unknown {
   if (isDate(value)) return value.getTime();

@@ -48,7 +48,10 @@ export function watchDeadline({ until, self, startedAt }: StartedDeadline, conte
 }
 
 /** Returns a deadline for the context after a step, and the time to which its timer moves, if it does. */
-export function followDeadline(before: WaitingDeadline, context: unknown): [WaitingDeadline, time?: number | undefined] {
+export function followDeadline(
+  before: WaitingDeadline,
+  context: unknown,
+): [WaitingDeadline, time?: number | undefined] {
   const after = watchDeadline(before, context);
   return after.given === before.given ? [before] : [after, timeFor(after, context)];
 }

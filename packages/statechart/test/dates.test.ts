@@ -52,7 +52,8 @@ describe.each<[string, () => unknown]>([
     run(() => {
       const { Now } = Temporal;
       const points = [Now.instant(), Now.zonedDateTimeISO('Asia/Tokyo')].map((each) => each.epochMilliseconds);
-      expect([Date.now(), +new Date(), ...points]).toEqual([time, time, time, time]);
+      const date = new Date();
+      expect([Date.now(), date.getTime(), ...points]).toEqual([time, time, time, time]);
       expect(Date()).toBe(String(new Date(time)));
       expect(String(Now.plainDateISO('UTC'))).toBe(new Date(time).toISOString().slice(0, 10));
     });

@@ -1,3 +1,4 @@
+import type { PointInTime } from '@synod/statechart/internal';
 import type { EventOutcome, PersistedSnapshot, RetryPolicy, Versions } from '@synod/statechart/internal/host';
 import type {
   AnyEventObject,
@@ -20,7 +21,7 @@ export interface StoredRow<TRevision = unknown> {
    */
   readonly revision: TRevision;
   /** When a row of plain XState entered its state. Its timers count from then. Default: now. */
-  readonly enteredAt?: number | Date | null | undefined;
+  readonly enteredAt?: PointInTime | null | undefined;
 }
 
 /** The result of one step, for `save`. Only `snapshot` and `wakeAt` must be stored. */

@@ -1,5 +1,6 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isObject, SourceCode, sourceOf } from '@synod/protocol/internal/values';
+import { temporalTypeOf } from '@synod/statechart/internal';
 import {
   entryCode,
   fieldCode,
@@ -107,7 +108,8 @@ export class ExpectedValues {
     }
     if ('custom' in value) return anything();
     if (value.$ === 'error') return this.#error(value, code);
-    if (value.$ === 'date' || value.$ === 'url') return this.#leaf(value.text, plain(value), code, field);
+    if (value.$ === 'date' || value.$ === 'temporal' || value.$ === 'url')
+      return this.#leaf(value.text, plain(value), code, field);
     if (value.$ !== 'map' && value.$ !== 'list') return plain(value);
     const items = value.$ === 'map' ? value.entries : value.items;
     const isKeyed = value.$ === 'map' || value.name === 'Set';
@@ -165,7 +167,10 @@ export class ExpectedValues {
     if (this.#origins.canReload && (isFraction || String(recorded).match(RANDOM_UUID)))
       return this.#recorded(value, true);
     if (isFraction || (isInitial && looksGenerated(recorded)))
-      return matcher('any', new SourceCode(Object(value).constructor.name));
+      return matcher(
+        'any',
+        new SourceCode(temporalTypeOf(value) ? `Temporal.${temporalTypeOf(value)}` : Object(value).constructor.name),
+      );
     return this.#recorded(value, false);
   }
 }

@@ -56,7 +56,7 @@ export function* placesIn(
     }
   else if (value.$ === 'map') yield* placesIn(value.entries, `[...${code}]`);
   else if (value.$ === 'list') yield* placesIn(value.items, `[...${code}]`);
-  else if (value.$ === 'date') yield [value.text, `${code}.toJSON()`, false];
+  else if (value.$ === 'date' || value.$ === 'temporal') yield [value.text, `${code}.toJSON()`, false];
 }
 
 /** The possible ids in a recorded value, with the code that reads the first occurrence of each. */

@@ -23,8 +23,8 @@ export class TestValues {
   input(value: unknown, actorOf: (id: string) => unknown, placeOf?: (value: unknown) => string | undefined): unknown {
     const place = !this.given.has(value) && placeOf?.(value);
     if (place) return new SourceCode(place);
-    // Dates, URLs and errors are built from their recorded text.
-    const isBuilt = isTaggedValue(value) && ['date', 'url', 'error'].includes(value.$);
+    // Dates, Temporal values, URLs and errors are built from their recorded text.
+    const isBuilt = isTaggedValue(value) && ['date', 'temporal', 'url', 'error'].includes(value.$);
     const convert = (inner: unknown) => this.input(inner, actorOf, isBuilt ? undefined : placeOf);
     if (isObject(value)) for (const key of Object.keys(value)) if (!placeOf?.(key)) this.given.add(key);
     if (

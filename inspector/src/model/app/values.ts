@@ -1,5 +1,6 @@
 import type { ActorReference } from '@synod/protocol/internal/trace';
 import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal/values';
+import { temporalFrom, unlessThrown } from '@synod/statechart/internal';
 
 /** A value in an app's trace. JSON stands for itself, and any other value is an object with the key `$`. */
 export type EncodedValue = null | boolean | number | string | readonly EncodedValue[] | EncodedFields | TaggedValue;
@@ -28,6 +29,8 @@ export type TaggedValue =
     }
   /** `name` is the class, if it is a subclass of `Date`. */
   | { readonly $: 'date'; readonly text: string; readonly name?: string }
+  /** `type` is a class of Temporal, such as `Instant`. */
+  | { readonly $: 'temporal'; readonly type: string; readonly text: string }
   /** `custom` marks a map or set of a library or a subclass. */
   | {
       readonly $: 'map';
@@ -85,6 +88,7 @@ export function decodeWith(value: unknown, part: (value: unknown) => unknown, lo
   if (value.$ === 'number') return Number(value.text);
   if (value.$ === 'bigint') return BigInt(value.text);
   if (value.$ === 'date') return new Date(part(value.text) as string);
+  if (value.$ === 'temporal') return unlessThrown(() => temporalFrom(value.type, part(value.text))) ?? lost(value);
   if (value.$ === 'url' && isUrl(part(value.text) as string)) return new URL(value.text);
   if (value.$ === 'regexp') return new RegExp(value.text.replace(/^\/|\/\w*$/g, ''), value.text.split('/').at(-1));
   if (value.$ === 'map') return new Map(part(value.entries) as [unknown, unknown][]);

@@ -1,5 +1,5 @@
 import { Sequence, SynodError } from '@synod/protocol';
-import { isDate, isError, isMap, isPlainObject, isSet, localPrototypeOf } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isPlainObject, isSet, isTemporal, localPrototypeOf } from '@synod/statechart/internal';
 
 /** A renaming of a state: a permutation of nodes, and a shift of ordered numbers. */
 export interface StateRenaming {
@@ -89,7 +89,8 @@ function renameInstance(value: Flagged & object, renaming: StateRenaming, field:
     const items = [...value];
     return items.every((item) => each(item) === item) ? value : Sequence.from(items.map(each), value.start);
   }
-  if (isDate(value) || value instanceof RegExp || isError(value) || ArrayBuffer.isView(value)) return value;
+  if (isDate(value) || isTemporal(value) || value instanceof RegExp || isError(value) || ArrayBuffer.isView(value))
+    return value;
   if (value['@@__IMMUTABLE_KEYED__@@'] === true) {
     if (value.size === 0) return value;
     const map = value as unknown as { mapEntries(f: (entry: readonly [unknown, unknown]) => unknown): object };

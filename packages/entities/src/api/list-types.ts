@@ -1,3 +1,4 @@
+import type { PointInTime } from '@synod/statechart/internal';
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { EntityFields, EntityStatus } from '../contract/store.ts';
 import type { EntityTrouble, FailedCall, RetryingPromise } from './trouble-types.ts';
@@ -32,10 +33,10 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
     | undefined;
   /** The version of the machine that has stored the entity. */
   readonly version?: number | undefined;
-  readonly updatedBefore?: number | Date | undefined;
-  readonly updatedAfter?: number | Date | undefined;
+  readonly updatedBefore?: PointInTime | undefined;
+  readonly updatedAfter?: PointInTime | undefined;
   /** Concerns the entry into a state in `state`, or else the latest entry into any state. */
-  readonly enteredBefore?: number | Date | undefined;
+  readonly enteredBefore?: PointInTime | undefined;
   /** Orders by a time or a field, and then by id. An entity without the value is the lowest. Default: by id alone. */
   readonly orderBy?: 'createdAt' | 'updatedAt' | { readonly field: keyof TFields & string } | undefined;
   /** Reverses the order of `orderBy`. */

@@ -1,5 +1,6 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
+import type { PointInTime } from '@synod/statechart/internal';
 import type { PersistedSnapshot, RetryPolicy, Versions } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
 import type {
@@ -152,7 +153,7 @@ export interface CreateFromOptions extends EntityWriteOptions {
    * When the snapshot entered its state, as a Date or in milliseconds since 1970. Lists show this time, and the timers
    * of a snapshot of plain XState count from it. Default: now.
    */
-  readonly enteredAt?: number | Date | null | undefined;
+  readonly enteredAt?: PointInTime | null | undefined;
   /** The version of the machine that has written a snapshot of plain XState. With `migrate`, it is required. */
   readonly plainVersion?: number | undefined;
 }

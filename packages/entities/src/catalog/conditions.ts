@@ -1,4 +1,4 @@
-import { isDate } from '@synod/statechart/internal';
+import { millisecondsOf } from '@synod/statechart/internal';
 import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntityFields, RowFilter, RowOrder } from '../contract/store.ts';
 import { entityInvalidError } from '../shared/errors.ts';
@@ -13,7 +13,7 @@ const MAX_COMBINATIONS = 100;
 /** Stored times are whole numbers, so `round` can keep the meaning of a strict comparison. */
 function timeOf(name: string, value: unknown, round: (time: number) => number): number | undefined {
   if (value === undefined) return undefined;
-  const time = isDate(value) ? value.getTime() : value;
+  const time = millisecondsOf(value);
   if (typeof time !== 'number' || Number.isNaN(time))
     throw entityInvalidError(`condition ${name}`, 'use a valid Date, or milliseconds since 1970');
   return Math.min(Math.max(round(time), -Number.MAX_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isDate } from '@synod/statechart/internal';
+import { millisecondsOf } from '@synod/statechart/internal';
 import {
   type ActorRecord,
   type DroppedFields,
@@ -39,7 +39,7 @@ interface StoredWork extends KeysRecord {
 }
 
 function timeOf(enteredAt: CreateFromOptions['enteredAt']): number | undefined {
-  const time = isDate(enteredAt) ? enteredAt.getTime() : (enteredAt ?? undefined);
+  const time = millisecondsOf(enteredAt ?? undefined) as number | undefined;
   if (time === undefined || (Number.isFinite(time) && time >= 0)) return time;
   throw entityInvalidError('option enteredAt', 'pass a Date, or milliseconds since 1970');
 }

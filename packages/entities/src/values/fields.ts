@@ -1,4 +1,4 @@
-import { isDate, isPromise } from '@synod/statechart/internal';
+import { isDate, isPromise, isTemporal, millisecondsOf } from '@synod/statechart/internal';
 import type { EntityFields } from '../contract/store.ts';
 import { storableText } from './values.ts';
 
@@ -7,14 +7,22 @@ const MAX_FIELDS_BYTES = 4_096;
 
 /** The values that the option `fields` may return. */
 export type FieldValues<TFields = EntityFields> = {
-  readonly [Name in keyof TFields]: EntityFields[string] | Date | undefined;
+  readonly [Name in keyof TFields]:
+    | EntityFields[string]
+    | Date
+    | { readonly [Symbol.toStringTag]: `Temporal.${string}` }
+    | undefined;
 };
 
 /** Returns undefined for a value that no field can have. */
 export function storedFieldOf(value: unknown): EntityFields[string] | undefined {
   if (typeof value === 'string') return storableText(value);
   if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : null;
-  if (isDate(value)) return value.toJSON();
+  if (isDate(value) || isTemporal(value)) {
+    // Points in time get one form, whose texts sort as their times do.
+    const time = millisecondsOf(value);
+    return typeof time === 'number' ? new Date(time).toJSON() : String(value);
+  }
   return typeof value === 'boolean' ? value : value == null ? null : undefined;
 }
 

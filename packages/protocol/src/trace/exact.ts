@@ -1,4 +1,4 @@
-import { isBytes, isDate, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
+import { isBytes, isDate, isMap, isSet, localPrototypeOf, temporalTypeOf } from '@synod/statechart/internal';
 import { SecretPolicy } from '../secrets/policy.ts';
 import { Sequence } from '../values/sequence.ts';
 
@@ -16,6 +16,8 @@ export type TypeKind =
   | 'undefined'
   /** A date. The note's detail is its milliseconds since 1970, or null for an invalid date. */
   | 'Date'
+  /** A Temporal value. Detail: its type, such as `Instant`. */
+  | 'Temporal'
   /** Detail: the bytes in base64. */
   | 'bytes'
   /** Detail: the index of the first item, absent when it is 0. */
@@ -72,6 +74,8 @@ class Noter {
   #object(value: object, path: Path): void {
     if (isBytes(value)) return this.#note(path, 'bytes', base64(value));
     if (isDate(value)) return this.#note(path, 'Date', Number.isNaN(value.getTime()) ? null : value.getTime());
+    const type = temporalTypeOf(value);
+    if (type) return this.#note(path, 'Temporal', type);
     if (this.#around.has(value)) return this.#note(path, 'opaque', 'a value that contains itself');
     this.#around.add(value);
     const outer = this.#policy;

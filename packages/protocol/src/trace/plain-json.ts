@@ -1,4 +1,4 @@
-import { describeError, isBytes, isDate, isError } from '@synod/statechart/internal';
+import { describeError, isBytes, isDate, isError, isTemporal } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from '../secrets/credentials.ts';
 import { SecretPolicy } from '../secrets/policy.ts';
 
@@ -114,6 +114,7 @@ class PlainJson {
     if (isBytes(value)) return `(${value.byteLength} bytes)`;
     if (isError(value)) return this.#text(describeError(value));
     if (isDate(value)) return Number.isNaN(value.getTime()) ? String(value) : value.toISOString();
+    if (isTemporal(value)) return String(value);
     if (this.#around.has(value)) return '(cycle)';
     if (depth > this.#depth || this.#left <= 0) return '…';
     this.#around.add(value);

@@ -1,4 +1,4 @@
-import { isDate, isError, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isSet, localPrototypeOf, temporalTypeOf } from '@synod/statechart/internal';
 import { isPlainObject } from './plain.ts';
 
 /** The line width of generated code, matching this project's formatter. */
@@ -62,6 +62,8 @@ export class LiteralWriter {
     if (isPlainObject(value)) return this.#record(value, at);
     if (value instanceof SourceCode) return value.args ? this.call(value.text, value.args, at) : value.text;
     if (isDate(value)) return `new Date(${value.toJSON() ? stringLiteral(value.toJSON()) : 'Number.NaN'})`;
+    const type = temporalTypeOf(value);
+    if (type) return `Temporal.${type}.from(${stringLiteral(String(value))})`;
     if (value instanceof RegExp) return String(value);
     if (value instanceof URL) return `new URL(${this.text(value.href, at)})`;
     if (isError(value)) return this.error(value, at);

@@ -1,5 +1,6 @@
 import { isDate } from '../dates.ts';
 import { isMap, isPlainObject, isSet, localPrototypeOf } from '../realms.ts';
+import { isTemporal, temporalKeyOf } from '../temporal.ts';
 import { type Fields, isActor, isLink } from './storable.ts';
 import { itemsOf } from './traits.ts';
 
@@ -144,6 +145,7 @@ export function withAdditions(value: unknown, old: unknown, fresh: unknown): unk
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b || isActor(a)) return Object.is(a, b);
   if (isDate(a)) return isDate(b) && Object.is(+a, +b);
+  if (isTemporal(a) || isTemporal(b)) return temporalKeyOf(a) === temporalKeyOf(b);
   const [left, right] = [a, b].map((each) => Object(isMap(each) || isSet(each) ? itemsOf(each) : each));
   return Object.keys({ ...left, ...right }).every((key) => isSame(left[key], right[key]));
 }

@@ -3,6 +3,7 @@ import { isDate } from '../dates.ts';
 import type { Address } from '../message.ts';
 import { isBytes, isError, isMap, isPlainObject, isSet } from '../realms.ts';
 import { defineHidden, withSender } from '../sender.ts';
+import { isTemporal, temporalFrom } from '../temporal.ts';
 import type { ActorIdPath } from './record.ts';
 import {
   ACTOR,
@@ -17,6 +18,7 @@ import {
   NodeBuffer,
   SENDER,
   type StoredError,
+  TEMPORAL,
   unescapeText,
 } from './storable.ts';
 import { addItems, itemsOf, traitsByKey, type ValueTraits } from './traits.ts';
@@ -57,6 +59,7 @@ export class StorageDecoder {
       if (isMap(value)) return addItems(new Map(), this.#items(itemsOf(value), owner, parts));
       if (isDate(value)) return new Date(value);
       if (isBytes(value)) return new Uint8Array(value);
+      if (isTemporal(value)) return value;
     }
     const fields: Fields = {};
     let isMarked = false;
@@ -80,6 +83,7 @@ export class StorageDecoder {
   #marked(fields: Fields, owner: ActorIdPath): unknown {
     if (ERROR in fields) return errorOf(fields as unknown as StoredError);
     if (BUFFER in fields) return NodeBuffer?.from(fields[BUFFER]) ?? fields[BUFFER];
+    if (TEMPORAL in fields) return temporalFrom(fields[TEMPORAL], fields.text);
     if (SENDER in fields) {
       const { [SENDER]: stamp, ...event } = fields;
       return withSender(event as unknown as EventObject, ...(stamp as [Address, number]));

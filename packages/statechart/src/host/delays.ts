@@ -160,7 +160,14 @@ function hookAction(given: unknown): void {
     const scheduler = schedulerOf(scope);
     const isComputed = !collect && scheduler?.computes(snapshot.machine, delay);
     const timing = isComputed ? scheduler?.timingOf(snapshot.machine, delay, [args, params], isAfter) : undefined;
-    const result = resolve(scope, snapshot, args, params, isComputed ? { ...options, delay: timing?.delayMs } : options, extra);
+    const result = resolve(
+      scope,
+      snapshot,
+      args,
+      params,
+      isComputed ? { ...options, delay: timing?.delayMs } : options,
+      extra,
+    );
     if (timing) timings.set(result[1], [timing, snapshot.context]);
     if (scheduler) result[2]?.forEach(hookAction);
     return result;

@@ -3,6 +3,7 @@ import { isDate, isPlainDate } from '../dates.ts';
 import { SynodError } from '../errors.ts';
 import { isBytes, isError, isMap, isSet, localPrototypeOf } from '../realms.ts';
 import { receivedAt, senderOf } from '../sender.ts';
+import { temporalTypeOf } from '../temporal.ts';
 import type { InternalActor } from './internals.ts';
 import { ErrorSalvage, thrownObjects } from './salvage.ts';
 import {
@@ -16,6 +17,7 @@ import {
   NodeBuffer,
   RESERVED,
   SENDER,
+  TEMPORAL,
 } from './storable.ts';
 import { findTraits, type ValueTraits } from './traits.ts';
 
@@ -149,6 +151,8 @@ export class StorageEncoder {
       const copy = new Uint8Array(value);
       return NodeBuffer?.isBuffer(value) ? { [BUFFER]: copy } : this.#audited(value, copy, depth);
     }
+    const type = temporalTypeOf(value);
+    if (type) return { [TEMPORAL]: type, text: String(value) };
     if (!isError(value))
       this.#refuse(
         depth,

@@ -1,6 +1,6 @@
 import type { AnyStateMachine, Snapshot } from 'xstate';
-import { isDate } from '../dates.ts';
 import { describeError, SynodError, unlessThrown } from '../errors.ts';
+import { millisecondsOf, type PointInTime } from '../temporal.ts';
 import { fittingTraits } from './json-traits.ts';
 import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
 import { hasEntries, isRemoved, type Migration, type Versions } from './migration.ts';
@@ -67,7 +67,7 @@ export interface PlainOrigin {
   /** The version of the machine that has written it. */
   readonly plainVersion?: number | undefined;
   /** When it entered its states. Its timers count from then. */
-  readonly enteredAt?: number | Date | null | undefined;
+  readonly enteredAt?: PointInTime | null | undefined;
 }
 
 type ReadOptions = { readonly machine: AnyStateMachine } & Versions & PlainOrigin;
@@ -184,7 +184,7 @@ function plainRecord(name: string, snapshot: SnapshotRecord, options: Versions &
       'SNAPSHOT_VERSION_UNKNOWN',
       `The snapshot of "${name}" has no field "synod", so it is unknown which migrations it needs. If all such snapshots are from version 1, and no code writes them any more, pass plainVersion: 1.`,
     );
-  const enteredAt = isDate(options.enteredAt) ? options.enteredAt.getTime() : (options.enteredAt ?? undefined);
+  const enteredAt = millisecondsOf(options.enteredAt ?? undefined) as number | undefined;
   if (enteredAt !== undefined && !Number.isFinite(enteredAt))
     throw new Error('its enteredAt is no time; pass a Date, or milliseconds since 1970');
   const machineVersion = plainVersion ?? version;

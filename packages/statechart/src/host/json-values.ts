@@ -1,11 +1,14 @@
 import { isDate } from '../dates.ts';
+import { unlessThrown } from '../errors.ts';
 import { isBytes, isMap, isPlainObject, isSet } from '../realms.ts';
-import { ACTOR, CHILD, ERROR, escapeNul, type Fields, type StoredError } from './storable.ts';
+import { isTemporal, isTemporalType, type TemporalType, temporalFrom, temporalTypeOf } from '../temporal.ts';
+import { ACTOR, CHILD, ERROR, escapeNul, type Fields, type StoredError, TEMPORAL } from './storable.ts';
 
 // Converts encoded values to a form that survives JSON, and back. The values that JSON would change are listed beside
 // it, so the form itself is what XState would have stored.
 
-type Kind = 'undefined' | 'NaN' | 'Infinity' | '-Infinity' | 'bigint' | 'Date' | 'Invalid Date' | 'Map' | 'Set';
+type Kind =
+  'undefined' | 'NaN' | 'Infinity' | '-Infinity' | 'bigint' | 'Date' | 'Invalid Date' | 'Map' | 'Set' | TemporalType;
 
 /**
  * A value that JSON changes, with its path. The entry of a Map or a Set follows those of its parts.
@@ -24,7 +27,8 @@ const placeOf = (path: Path): string => path.join('.').replace(/^snapshot\./, ''
  */
 export function toJsonValue(value: unknown, types: TypedPlace[], path: Path = []): unknown {
   if (Array.isArray(value)) return itemsToJson(value, types, path);
-  if (isPlainObject(value)) return (ERROR in value ? errorToJson : fieldsToJson)(value as Fields, types, path);
+  if (isPlainObject(value) && !(TEMPORAL in value))
+    return (ERROR in value ? errorToJson : fieldsToJson)(value as Fields, types, path);
   const [kind, form] = typedForm(value, types, path) ?? [];
   if (!kind) return value;
   types.push([kind, ...path.map(String)]);
@@ -38,6 +42,9 @@ function typedForm(value: unknown, types: TypedPlace[], path: Path): [kind: Kind
   if (isDate(value)) return Number.isNaN(value.getTime()) ? ['Invalid Date', null] : ['Date', value];
   if (isMap(value)) return ['Map', itemsToJson([...value], types, path)];
   if (isSet(value)) return ['Set', itemsToJson([...value], types, path)];
+  if (isPlainObject(value)) return [value[TEMPORAL] as TemporalType, value.text];
+  const type = temporalTypeOf(value);
+  if (type) return [type, String(value)];
   if (isBytes(value)) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
   return undefined;
 }
@@ -98,7 +105,8 @@ function isJson(value: unknown): boolean {
   }
   if (value.constructor !== Object) return false;
   for (const key in value)
-    if (key === ACTOR || key === ERROR || key.includes('\0') || !isJson((value as Fields)[key])) return false;
+    if (key === ACTOR || key === ERROR || key === TEMPORAL || key.includes('\0') || !isJson((value as Fields)[key]))
+      return false;
   return true;
 }
 
@@ -121,7 +129,7 @@ export function checkLoaded(value: unknown, path: Path): void {
     for (const key in value) checkPart((value as Fields)[key], key, path);
   } else if (isMap(value) || isSet(value)) {
     checkLoaded([...value], path);
-  } else if (!isDate(value)) {
+  } else if (!isDate(value) && !isTemporal(value)) {
     throw new Error(`${placeOf(path)} is an instance of ${value.constructor?.name || 'a class'}; convert it to JSON`);
   }
 }
@@ -139,6 +147,8 @@ function revived(kind: TypedPlace[0], form: unknown, isItem: boolean): unknown {
   if (typeof kind === 'object') return isPlainObject(form) ? { ...kind, [ERROR]: { ...form, ...kind[ERROR] } } : form;
   if (kind === 'undefined') return isItem && form === null ? undefined : form;
   if (kind === 'Date') return typeof form === 'string' && !Number.isNaN(Date.parse(form)) ? new Date(form) : form;
+  if (isTemporalType(kind))
+    return unlessThrown(() => temporalFrom(kind, form)) ? { [TEMPORAL]: kind, text: form } : form;
   if (kind === 'Invalid Date') return form === null ? new Date(Number.NaN) : form;
   if (kind === 'bigint') return typeof form === 'string' && /^-?\d+$/.test(form) ? BigInt(form) : form;
   if (kind === 'Map') return Array.isArray(form) && form.every(Array.isArray) ? new Map(form as never) : form;

@@ -104,9 +104,11 @@ type SameObject<Actual, Recorded, Depth extends readonly 1[]> = Recorded extends
         : false
       : Recorded extends Date
         ? Some<Actual extends Date ? true : false>
-        : [keyof Recorded] extends [never]
-          ? Some<string extends Recorded ? ([keyof BoxedFields<Actual>] extends [never] ? true : false) : true>
-          : SameFields<BoxedFields<Actual>, BoxedFields<Recorded>, Depth>;
+        : Recorded extends { readonly [Symbol.toStringTag]: infer Tag extends `Temporal.${string}` }
+          ? Some<Actual extends { readonly [Symbol.toStringTag]: Tag } ? true : false>
+          : [keyof Recorded] extends [never]
+            ? Some<string extends Recorded ? ([keyof BoxedFields<Actual>] extends [never] ? true : false) : true>
+            : SameFields<BoxedFields<Actual>, BoxedFields<Recorded>, Depth>;
 
 type BoxedFields<T> = { [Key in keyof T as Key extends string | number ? `${Key}` : never]-?: [T[Key]] };
 

@@ -1,6 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { isDate } from '../dates.ts';
 import { isMap, isPlainObject, isSet } from '../realms.ts';
+import { temporalTypeOf } from '../temporal.ts';
 import type { ActorRecord } from './record.ts';
 
 // An outline names the fields that a context must have, and the kind of each value. The context
@@ -10,7 +11,10 @@ import type { ActorRecord } from './record.ts';
 // `synod shape` writes the outline of a machine into its shape. Without a shape, an object as `context` gives the
 // outline, and each record lists it, so that a later machine sees what has changed.
 
-/** A kind is `any`, `optional`, `list`, `date`, `map`, `set`, or a result of `typeof`, such as `number`. */
+/**
+ * A kind is `any`, `optional`, `list`, `date`, `map`, `set`, a type of Temporal, such as `Instant`, or a result of
+ * `typeof`, such as `number`.
+ */
 export interface Outline {
   readonly [field: string]: string | Outline;
 }
@@ -24,7 +28,7 @@ export function kindOf(value: unknown): string {
   if (Array.isArray(value)) return 'list';
   if (isDate(value)) return 'date';
   if (isMap(value)) return 'map';
-  return isSet(value) ? 'set' : 'any';
+  return isSet(value) ? 'set' : (temporalTypeOf(value) ?? 'any');
 }
 
 function outlineOf(object: object, ancestors: readonly unknown[]): Outline {

@@ -1,6 +1,7 @@
 import { isDate } from '../dates.ts';
 import { isBytes, isError, isMap, isSet, localPrototypeOf } from '../realms.ts';
 import { catchRejection } from '../returned-promise.ts';
+import { isTemporal } from '../temporal.ts';
 import type { InternalActor } from './internals.ts';
 import { ERROR, errorClassOf, type Fields, isActor, RESERVED, type StoredError } from './storable.ts';
 import { addItems, itemsOf } from './traits.ts';
@@ -83,7 +84,7 @@ export class ErrorSalvage {
   }
 
   #object(value: object, place: string, limit: number, isThrown: boolean): unknown {
-    if (isBytes(value) || isDate(value)) return value;
+    if (isBytes(value) || isDate(value) || isTemporal(value)) return value;
     if (Array.isArray(value)) return this.#items(value, place, limit, isThrown);
     if (isMap(value) || isSet(value)) {
       const items = itemsOf(value);

@@ -93,7 +93,10 @@ export class UndoableScheduler {
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
     const entries = this.timers.map(
-      ({ delayMs: delay, dueAt, isReplaced, isDeadline, time, schedule, deadline, startedAt, record: _, ...timer }, at) => [
+      (
+        { delayMs: delay, dueAt, isReplaced, isDeadline, time, schedule, deadline, startedAt, record: _, ...timer },
+        at,
+      ) => [
         keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
         { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
       ],
@@ -167,7 +170,21 @@ export class UndoableScheduler {
     // A length counts from the end of the step, in which a delay may have read the clock.
     const dueAt = isDeadline ? timing.dueAt : this.#host.wallTime() + delayMs;
     this.#replace(source, id);
-    const timer = { source, target, event, id, delayMs, dueAt, isDeadline, time, schedule, deadline, startedAt, isReplaced: false, record: undefined };
+    const timer = {
+      source,
+      target,
+      event,
+      id,
+      delayMs,
+      dueAt,
+      isDeadline,
+      time,
+      schedule,
+      deadline,
+      startedAt,
+      isReplaced: false,
+      record: undefined,
+    };
     this.arm(timer, delayMs);
     if (this.transaction) this.transaction.isDirty = true;
     return timer;

@@ -15,12 +15,14 @@ export const ERROR = 'synod$$error';
 export const SENDER = 'synod$$sender';
 /** Marks the bytes of a Node Buffer. */
 export const BUFFER = 'synod$$buffer';
+/** Marks a Temporal value. The field has its type, and the field `text` its text. */
+export const TEMPORAL = 'synod$$temporal';
 
 /** Replaces a text that has been erased. */
 export const ERASED = '(erased)';
 
 /** Field names that cannot be stored. `toJSON` is one, because the MessagePack encoder would call it. */
-export const RESERVED = new Set([CHILD, ACTOR, ERROR, SENDER, BUFFER, '__proto__', 'toJSON']);
+export const RESERVED = new Set([CHILD, ACTOR, ERROR, SENDER, BUFFER, TEMPORAL, '__proto__', 'toJSON']);
 
 export const NodeBuffer = (
   globalThis as {

@@ -30,7 +30,13 @@ export interface ActionHost {
 }
 
 /** Executes an action in the same order as XState 5.33, which defers most effects until after the macrostep. */
-export function performAction(host: ActionHost, ref: PureActorRef, type: string, params: Params, waiting?: WaitingDeadline): void {
+export function performAction(
+  host: ActionHost,
+  ref: PureActorRef,
+  type: string,
+  params: Params,
+  waiting?: WaitingDeadline,
+): void {
   switch (type) {
     case 'xstate.emit':
       return host.defer(ref, () => host.emit(ref, params.event as EventObject));
@@ -60,7 +66,12 @@ export function performAction(host: ActionHost, ref: PureActorRef, type: string,
   }
 }
 
-const timerRequestOf = ({ id, event }: Params, target: PureActorRef, delay: number, waiting: WaitingDeadline | undefined): TimerRequest => ({
+const timerRequestOf = (
+  { id, event }: Params,
+  target: PureActorRef,
+  delay: number,
+  waiting: WaitingDeadline | undefined,
+): TimerRequest => ({
   target,
   event: event as EventObject,
   delay,

@@ -1,3 +1,4 @@
+import { isTemporalType } from '@synod/statechart/internal';
 import * as syntax from 'typescript/ast';
 import * as compiler from 'typescript/sync';
 import { type Checker, type Symbol as Member, type Type, TypeFlags } from 'typescript/sync';
@@ -89,6 +90,7 @@ export class CompilerTypes {
     const symbol = type.getSymbol();
     const builtIn = /\/lib\.[\w.]+\.d\.ts$/.test(symbol?.declarations[0]?.path ?? '') ? (symbol?.name ?? '') : '';
     if (builtIn === 'Date') return { kind: 'Date' };
+    if (isTemporalType(builtIn)) return { kind: `Temporal.${builtIn}` };
     const kind = type.isTupleType() ? 'tuple' : checker.isArrayType(type) ? 'list' : COLLECTIONS[builtIn];
     if (typeof kind === 'string') return this.#collection(type, kind);
     return builtIn === 'Error' || type.getCallSignatures().length > 0 ? OPAQUE : this.#fields(type);

@@ -55,7 +55,10 @@ export function headerOf({ specifier, name, isJavaScript }: ModuleSubject): stri
 function kindOf(type: StoredType): string {
   const kinds = membersOf(presentOf(type)).map((each) => {
     if (each.kind === 'literal') return typeof each.value;
-    return { fields: 'object', object: 'any', tuple: 'list', Date: 'date' }[each.kind as string] ?? each.kind;
+    return (
+      { fields: 'object', object: 'any', tuple: 'list', Date: 'date' }[each.kind as string] ??
+      each.kind.replace('Temporal.', '')
+    );
   });
   return new Set(kinds).size === 1 ? (kinds[0] as string) : 'any';
 }

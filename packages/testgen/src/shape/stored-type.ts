@@ -1,11 +1,24 @@
 // The types of stored values, as plain data. A recursive type is a graph with a cycle, so no part of it is cut off.
 
+import type { TemporalType } from '@synod/statechart/internal';
+
 export type StoredType =
   /**
    * `any` is not compared. `object` is an object whose fields are not, such as an actor or a class with methods.
-   * The others are primitives, and `Date`.
+   * The others are primitives, `Date`, and the types of Temporal.
    */
-  | { readonly kind: 'any' | 'object' | 'string' | 'number' | 'bigint' | 'null' | 'undefined' | 'Date' }
+  | {
+      readonly kind:
+        | 'any'
+        | 'object'
+        | 'string'
+        | 'number'
+        | 'bigint'
+        | 'null'
+        | 'undefined'
+        | 'Date'
+        | `Temporal.${TemporalType}`;
+    }
   | { readonly kind: 'literal'; readonly value: string | number | bigint | boolean }
   /** Without members, it is `never`. */
   | { readonly kind: 'union'; readonly members: readonly StoredType[] }
@@ -116,7 +129,7 @@ class Comparison {
     }
     if (a.kind === 'literal') return b.kind === 'literal' ? a.value === b.value : !isExact && typeof a.value === b.kind;
     if (a.kind === 'fields' && b.kind === 'fields') return this.#compareFields(a, b);
-    if (!isExact && b.kind === 'object') return a.kind === 'object' || a.kind === 'Date' || !isPrimitive(a);
+    if (!isExact && b.kind === 'object') return /^(object|Date|Temporal)/.test(a.kind) || !isPrimitive(a);
     if (!('parts' in a && 'parts' in b)) return a.kind === b.kind;
     if (!isExact && a.kind === 'tuple' && b.kind === 'list')
       return a.parts.every((each) => this.holds(each, b.parts[0] as StoredType));

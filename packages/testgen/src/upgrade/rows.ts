@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
+import type { PointInTime } from '@synod/statechart/internal';
 import { type ActorRecord, checkShape, checkVersions, fromRow } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
@@ -10,7 +11,7 @@ import type { StoredEntity } from './stored.ts';
 interface UpgradeRow {
   readonly id: string | number | bigint;
   readonly snapshot: unknown;
-  readonly enteredAt?: number | Date | null | undefined;
+  readonly enteredAt?: PointInTime | null | undefined;
 }
 
 /** Options of `checkUpgrade` for the app's own rows. */

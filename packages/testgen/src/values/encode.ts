@@ -1,6 +1,15 @@
 import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn, isBytes, isDate, isError, isMap, isSet } from '@synod/statechart/internal';
+import {
+  ActorStandIn,
+  isBytes,
+  isDate,
+  isError,
+  isMap,
+  isSet,
+  temporalFrom,
+  temporalTypeOf,
+} from '@synod/statechart/internal';
 import { mapFields } from './map-fields.ts';
 import { isStub, returns } from './returns.ts';
 
@@ -21,6 +30,7 @@ export function encodeReplayValue(value: unknown): unknown {
   if (Array.isArray(value)) return Array.from(value, encodeReplayValue);
   if (isStub(value)) return tagged('returns', [value.result, value.except]);
   if (isDate(value)) return tagged('Date', value.toJSON());
+  if (temporalTypeOf(value)) return tagged('Temporal', [temporalTypeOf(value), String(value)]);
   if (value instanceof URL) return tagged('URL', value.href);
   if (value instanceof ActorStandIn) return tagged('actor', [value.id, value.context]);
   if (value instanceof RegExp) return tagged('RegExp', [value.source, value.flags]);
@@ -41,6 +51,7 @@ const DECODERS: Readonly<Record<string, (inner: never) => unknown>> = {
   bigint: BigInt,
   number: Number,
   Date: (text: string | null) => new Date(text ?? Number.NaN),
+  Temporal: ([type, text]: unknown[]) => temporalFrom(type, text),
   URL: (href: string) => new URL(href),
   actor: ([id, context]: unknown[]) => new ActorStandIn(String(id), context),
   returns: (args: Parameters<typeof returns>) => returns(...args),

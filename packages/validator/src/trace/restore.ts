@@ -1,5 +1,6 @@
 import { Sequence, SynodError, type TraceRecord } from '@synod/protocol';
 import type { RecordedLine, TypeNote } from '@synod/protocol/internal/trace';
+import { temporalFrom } from '@synod/statechart/internal';
 import { Map as ImmutableMap, Set as ImmutableSet, List, OrderedMap, OrderedSet } from 'immutable';
 
 /**
@@ -57,6 +58,8 @@ function build(kind: TypeNote[1], plain: unknown, detail: unknown, path: TypeNot
         return undefined;
       case 'Date':
         return new Date(detail === null ? Number.NaN : Number(detail));
+      case 'Temporal':
+        return temporalFrom(detail, plain);
       case 'bytes':
         return Uint8Array.from(atob(String(detail)), (character) => character.charCodeAt(0));
       default:

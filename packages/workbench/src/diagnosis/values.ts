@@ -3,7 +3,7 @@ import { isAddress } from '@synod/protocol/internal/define';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, isObject } from '@synod/protocol/internal/values';
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isTemporal } from '@synod/statechart/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 
 const MAX_ITEMS = 6;
@@ -45,7 +45,7 @@ export function describeValue(value: unknown, depth = 0): string {
   if (value === null || value === undefined) return 'none';
   if (typeof value === 'number') return String(Math.abs(value) < 1 ? +value.toPrecision(3) : +value.toFixed(3));
   if (typeof value === 'function') return 'a function';
-  if (isDate(value)) return value.toJSON();
+  if (isDate(value) || isTemporal(value)) return Object(value).toJSON();
   // Hashes are abbreviated as in Git.
   if (depth > 0 && typeof value === 'string' && /^[\da-f]{32,}$/.test(value)) return value.slice(0, 7);
   if (!isObject(value))

@@ -1,5 +1,5 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
-import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
+import { isBytes, isDate, isMap, isSet, temporalKeyOf, temporalOn, temporalTypeOf } from '@synod/statechart/internal';
 import { ACTOR, type ActorRecord, CHILD, ERASED, ERROR, SENDER } from '@synod/statechart/internal/host';
 import { mapFields } from '../../history/redact.ts';
 import { MIN_LENGTH, type SoughtTexts } from './sought-texts.ts';
@@ -228,6 +228,13 @@ export class Eraser {
       return ERASED;
     }
     if (typeof value === 'boolean') return false;
+    const type = temporalTypeOf(value);
+    if (type) {
+      const empty = temporalOn(type, '1970-01-01', 0);
+      if (temporalKeyOf(value) === temporalKeyOf(empty)) return value;
+      withShortValues.add(field);
+      return empty;
+    }
     if (typeof value !== 'object' || isDate(value) || isBytes(value)) {
       if (isBytes(value) ? value.length === 0 : Number(value) === 0) return value;
       withShortValues.add(field);

@@ -1,6 +1,6 @@
 import { asWritten } from '@synod/files/internal/modules';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
-import { contextFactoryOf, isDate, isMachine, machineAndDescendants } from '@synod/statechart/internal';
+import { contextFactoryOf, isDate, isMachine, isTemporal, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { unbound } from '../../code/captured.ts';
 import { type Callable, isCallable, isNative } from '../../code/source.ts';
@@ -133,7 +133,10 @@ function noteStoredGlobals(app: App, fn: Callable, contexts: readonly unknown[])
 function* hiddenStateOf(value: object): Generator<string> {
   const name = value.constructor?.name || 'objects';
   const isVisible =
-    [Map, Set, Error, Uint8Array].some((type) => value instanceof type) || isDate(value) || isPlain(value);
+    [Map, Set, Error, Uint8Array].some((type) => value instanceof type) ||
+    isDate(value) ||
+    isTemporal(value) ||
+    isPlain(value);
   if (isActorOrSystem(value)) return;
   if (partsOf(value).some(isCallable)) yield 'functions';
   if (!isVisible) yield name;

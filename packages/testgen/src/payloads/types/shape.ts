@@ -1,3 +1,5 @@
+import { TEMPORAL_TYPES, type TemporalType, temporalOn } from '@synod/statechart/internal';
+
 /** A TypeScript type as plain data. */
 export type TypeShape = ShapeByKind & {
   /** The names of the unresolved types that this type is built from. */
@@ -36,10 +38,18 @@ export interface FieldShape {
 }
 
 /** Built-in classes whose instances can be written in generated tests. */
-export type BuiltInClassName = 'Date' | 'Error' | 'Uint8Array' | 'RegExp' | 'URL';
+export type BuiltInClassName = 'Date' | 'Error' | 'Uint8Array' | 'RegExp' | 'URL' | TemporalType;
+
+/** A sample for each type of Temporal. */
+export const temporalSamples = (day: string, days: number) =>
+  Object.fromEntries(TEMPORAL_TYPES.map((type) => [type, () => temporalOn(type, day, days)])) as Record<
+    TemporalType,
+    () => object
+  >;
 
 export const BUILT_IN_SAMPLES: Readonly<Record<BuiltInClassName, () => unknown>> = {
   Date: () => new Date('2030-01-01T00:00:00Z'),
+  ...temporalSamples('2030-01-01', 1),
   Error: () => new Error('failed'),
   Uint8Array: () => new Uint8Array([1]),
   RegExp: () => /a/,

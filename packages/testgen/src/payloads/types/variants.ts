@@ -2,11 +2,12 @@ import { ActorStandIn } from '@synod/statechart/internal';
 import { isStub, returns, type StubCalls } from '../../values/returns.ts';
 import { matchesType } from './fits.ts';
 import { fillUnknownParts, interleaveLists, MAX_SAMPLES, samplesOfType } from './samples.ts';
-import type { BuiltInClassName, TypeShape } from './shape.ts';
+import { type BuiltInClassName, type TypeShape, temporalSamples } from './shape.ts';
 
 const ELSEWHERE = 'https://example.org/other';
 const OTHER: Partial<Record<BuiltInClassName, () => unknown>> = {
   Date: () => new Date('2000-01-01T00:00:00Z'),
+  ...temporalSamples('2000-02-02', 30),
   URL: () => new URL(ELSEWHERE),
 };
 
