@@ -1,4 +1,4 @@
-import { cancelTurn, nextTurn } from '#platform';
+import { nextTurn } from '#platform';
 
 /** The node's clock. It is injected, so that a test can simulate a day in a second. */
 export interface Clock {
@@ -65,23 +65,19 @@ export const systemClock: Clock = {
   now: () => performance.now(),
   setTimer(callback, delayMs, isWeak) {
     const due = performance.now() + delayMs;
-    let late: unknown;
+    const wallDue = Date.now() + delayMs;
     let timer: ReturnType<typeof setTimeout>;
     const fire = () => {
       // Node measures delays from the start of the event loop turn, so a timer set after long work fires early.
       const restMs = due - performance.now();
-      if (restMs >= 1) return wait(restMs);
+      // The fake timers of `node:test` move `Date`, but not `performance`.
+      if (restMs >= 1 && (restMs < 2 || Date.now() < wallDue)) return wait(restMs);
       if (held.size === 0 && performance.now() < due + LATE_MS) return callback();
-      const turn = nextTurn(() => {
-        held.delete(turn);
-        callback();
-      });
-      late = turn;
-      held.add(turn);
+      held.add(fire);
+      nextTurn(() => held.delete(fire) && callback());
     };
     const wait = (restMs: number) => {
-      timer =
-        restMs > LONGEST_MS ? setTimeout(() => wait(due - performance.now()), LONGEST_MS) : setTimeout(fire, restMs);
+      timer = restMs > LONGEST_MS ? setTimeout(() => wait(restMs - LONGEST_MS), LONGEST_MS) : setTimeout(fire, restMs);
       if (isWeak) Object(timer).unref?.();
     };
     // The delay may be negative if a deadline has passed.
@@ -89,11 +85,9 @@ export const systemClock: Clock = {
     return {
       cancel() {
         clearTimeout(timer);
-        if (late === undefined) return;
-        cancelTurn(late);
-        held.delete(late);
+        held.delete(fire);
       },
     };
   },
-  defer: (callback) => void nextTurn(callback),
+  defer: (callback) => nextTurn(callback),
 };

@@ -26,28 +26,18 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
-interface Turn {
-  callback: (() => void) | undefined;
-}
-
-const turns: Turn[] = [];
+const turns: (() => void)[] = [];
 let channel: MessageChannel | undefined;
 
 /** Uses a `MessageChannel`, because browsers delay the timers of hidden pages by a second or more. */
-export function nextTurn(callback: () => void): unknown {
+export function nextTurn(callback: () => void): void {
   if (!channel) {
     channel = new MessageChannel();
-    channel.port1.onmessage = () => turns.shift()?.callback?.();
+    channel.port1.onmessage = () => turns.shift()?.();
   }
-  const turn: Turn = { callback };
-  turns.push(turn);
+  turns.push(callback);
   channel.port2.postMessage(undefined);
-  return turn;
 }
-
-export const cancelTurn = (turn: unknown): void => {
-  (turn as Turn).callback = undefined;
-};
 
 export const afterMicrotasks = (): Promise<void> => new Promise((resolve) => void nextTurn(resolve));
 

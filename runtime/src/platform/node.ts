@@ -5,6 +5,7 @@
 
 import { AsyncResource } from 'node:async_hooks';
 import { isUtf8 } from 'node:buffer';
+import { scheduler } from 'node:timers/promises';
 import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { plainJson } from '@synod/protocol/internal/trace';
 
@@ -28,16 +29,23 @@ export const copyOf = (bytes: Uint8Array): Uint8Array => Buffer.from(bytes);
 
 export const joined = (parts: readonly Uint8Array[]): Uint8Array => Buffer.concat(parts);
 
-/** Calls back after pending I/O. */
-export const nextTurn = (callback: () => void): unknown => setImmediate(callback);
+// A test runner's fake timers also replace these functions. Synod yields with them, and waits for no time, so it keeps
+// the real ones.
+const { setImmediate } = globalThis;
+const { nextTick } = process;
 
-export const cancelTurn = (turn: unknown): void => clearImmediate(turn as NodeJS.Immediate);
+/** Whether fake timers were on before Synod loaded. Those of Vitest and Jest have `clock`, and Node's are bound. */
+const isFake = setImmediate?.name !== 'setImmediate' || 'clock' in setImmediate;
+
+/** Calls back after pending I/O. */
+export const nextTurn = (callback: () => void): void =>
+  void (isFake ? scheduler.yield().then(callback) : setImmediate(callback));
 
 /**
  * Resolves when no microtask is left. A tick that a microtask requests runs after all microtasks, and before any I/O.
  */
 export const afterMicrotasks = (): Promise<void> =>
-  new Promise((resolve) => void Promise.resolve().then(() => process.nextTick(resolve)));
+  new Promise((resolve) => void Promise.resolve().then(() => nextTick(resolve)));
 
 /**
  * Node has no call that leaves every `AsyncLocalStorage`, and an app may import Synod within a request. So this

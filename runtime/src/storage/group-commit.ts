@@ -1,3 +1,4 @@
+import { nextTurn } from '#platform';
 import type { RecordOperation } from './field-writes.ts';
 
 /** A queued write or erasure. */
@@ -52,7 +53,7 @@ export class GroupCommit {
   async #run(): Promise<void> {
     while (this.#queue.length > 0) {
       // Wait one turn, so that the writes of the current turn join this commit.
-      await new Promise((resolve) => setImmediate(resolve));
+      await new Promise<void>(nextTurn);
       const group = this.#takeGroup();
       try {
         await this.#commitAll(group);

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
+import { nextTurn } from '#platform';
 import { DeferredLeaves } from './deferred-leaves.ts';
 import {
   assertIntact,
@@ -229,7 +230,7 @@ class Check {
       assertIntact(depth <= Math.min(tree.depth, MAX_DEPTH), 'a tree is deeper than it says');
       if (this.#read >= this.#nextTurn) {
         this.#nextTurn = this.#read + TURN_PAGES;
-        await new Promise((resolve) => setImmediate(resolve));
+        await new Promise<void>(nextTurn);
       }
       const nodes = this.#page(walk, page, depth, low, high);
       for (const [slot, node] of nodes.entries()) {
