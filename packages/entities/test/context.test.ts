@@ -13,7 +13,6 @@ import {
   fromTransition,
   raise,
   sendTo,
-  spawnChild,
 } from 'xstate';
 import { type Entities, entities } from '../src/index.ts';
 

@@ -89,7 +89,8 @@ async function openEntity(machine: AnyStateMachine): Promise<Subject> {
       kind = await open();
       return viewOf((await kind.get('1').getSnapshot()) as AnyMachineSnapshot);
     },
-    retry: async () => void (await settled(kind.get('1').resume())),
+    // `resume` rejects if the entity is parked again.
+    retry: async () => void (await settled(kind.get('1').resume()).catch(() => {})),
   };
 }
 
