@@ -146,7 +146,7 @@ function stepOfTask(input: StepInput, draft: Draft): Step {
   const { row, task } = input;
   switch (task.kind) {
     case 'create':
-      return { ...finish(input, draft), isRepeat: !!row };
+      return { ...finish(input, draft, { taken: true, ...(row && { repeated: true }) }), isRepeat: !!row };
     case 'event': {
       const step = refusing(draft, `the event ${task.event.type}`, () => stepOfEvent(input, draft, task));
       const failure = step.isRepeat && draft.work.keys.failureOf(task.key as string);
@@ -175,7 +175,7 @@ function stepOfEvent(input: StepInput, draft: Draft, task: EventTask): Step {
   const outcome = outcomeOfStep(step) ?? NOT_TAKEN;
   draft.take(step);
   // An eventless transition may act on an event that no transition has taken.
-  if (key !== undefined && (outcome.taken || step.hasChanged)) {
+  if (key !== undefined && (outcome.taken || step.hasChanged || step.effects.length + step.emitted.length > 0)) {
     work.keys.add(name, key, fingerprint, outcome);
     draft.hasChanged = true;
   }

@@ -38,7 +38,7 @@ export function storedMachineIn<TMachine extends AnyStateMachine, TRevision, TId
     async create(id, input, given) {
       checkOptions('create', given, 'rows defer');
       const parsed = schemas ? schemas.parseInput(`"${nameOf(id)}"`, input) : input;
-      return perform(shared, id, { kind: 'create', input: parsed }, given);
+      return perform(shared, id, { kind: 'create', input: parsed }, given) as never;
     },
     async send(id, event: EventObject, given) {
       checkOptions('send', given, 'if key by rows defer');

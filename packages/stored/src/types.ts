@@ -118,7 +118,10 @@ export interface StoredResult<TMachine extends AnyStateMachine = AnyStateMachine
   readonly error: string | null;
 }
 
-/** Whether the event of a `send` took a transition. A repeated key gets its first outcome, with `repeated`. */
+/**
+ * Whether the event of a `send` took a transition. A `create` counts as taken.
+ * A repeated key gets its first outcome with `repeated`, and so does a `create` that finds a snapshot.
+ */
 export type StoredOutcome = EventOutcome & { readonly repeated?: true };
 
 /** The options of `send`. */
@@ -151,7 +154,7 @@ export interface StoredMachine<TMachine extends AnyStateMachine = AnyStateMachin
     id: TId,
     input?: InputFrom<TMachine>,
     options?: StoredCallOptions<TMachine, TRevision, TId>,
-  ): Promise<StoredResult<TMachine>>;
+  ): Promise<StoredResult<TMachine> & { readonly outcome: StoredOutcome }>;
   /**
    * Gives the machine an event.
    * @throws SynodError `STORED_NOT_FOUND`, `EVENT_REFUSED`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`, `KEY_REUSED`,

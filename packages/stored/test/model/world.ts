@@ -208,6 +208,6 @@ export const scenarios: readonly Scenario[] = [
     hasPromise: true,
     hasFailingAction: true,
     faults: 1,
-    states: 3_853,
+    states: 2_125,
   },
 ];
