@@ -18,12 +18,7 @@ import { inspectableSystem } from './cells/inspection.ts';
 import { ProtocolCell } from './cells/protocol-cell.ts';
 import type { DurabilityWaiter } from './mailbox.ts';
 import { checkNoOptions } from './system-options.ts';
-import type { EmitSubscriber, EventOf, UntypedMessage } from './typing.ts';
-
-/** The snapshot after an event, with the `outcome` of that event. */
-export type DispatchedSnapshot<TMachine extends AnyStateMachine> = SnapshotFrom<TMachine> & {
-  readonly outcome: EventOutcome;
-};
+import type { DispatchedSnapshot, EmitSubscriber, EventOf, UntypedMessage } from './typing.ts';
 
 /**
  * The app's handle for a running actor. It is an `ActorRef` of XState, so `waitFor`, `toPromise`, `sendTo` and

@@ -19,7 +19,15 @@ import type { SnapshotOptions } from './snapshot/service.ts';
 import type { SystemSnapshot } from './snapshot/system-snapshot.ts';
 import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { Transport } from './transport/transport.ts';
-import type { AnyMessage, MessageAt, SpawnArguments, Spawnable, UntypedInput, UntypedLogic } from './typing.ts';
+import type {
+  AnyMessage,
+  MessageAt,
+  SpawnArguments,
+  Spawnable,
+  UntypedInput,
+  UntypedLogic,
+  UntypedMessage,
+} from './typing.ts';
 import type { Terminated } from './watches.ts';
 
 /** The options of `createSystem`. */
@@ -130,17 +138,25 @@ export interface System {
     logic: Spawnable<TMachine, TName>,
     ...options: SpawnArguments<TMachine, TName>
   ): Promise<Actor<TMachine>>;
+  /** Sends a message whose type is only known at run time. */
+  send<const TMessage extends Message>(to: Address, message: UntypedMessage<TMessage>): void;
   /**
    * Sends a message from the app. An undeliverable message is logged.
    * TypeScript checks the message against the machine of an `AddressOf`, or in `send<Reserve>(…)` against that type.
    * @throws SynodError `MAILBOX_FULL` if the app's messages fill the mailbox of an actor of this node.
    */
-  send<const TMessage extends Message = AnyMessage, TTo extends Address = Address>(
+  send<TMessage extends Message = AnyMessage, TTo extends Address = Address>(
     to: TTo,
     message: MessageAt<TTo, TMessage>,
   ): void;
   /** Resolves when there is room for one more message to an actor of any node. Await it before each send of a burst. */
   room(to: Address): Promise<void>;
+  /** Asks with a message whose type is only known at run time. */
+  ask<TReply extends Message = Message, const TMessage extends Message = AnyMessage>(
+    to: Address,
+    message: UntypedMessage<TMessage>,
+    options?: AskOptions,
+  ): Promise<TReply>;
   /**
    * Sends a message and waits for the first reply. It fails at once if an app's machine does not take the message.
    * TypeScript checks the message against the machine of an `AddressOf`, unless the call has type arguments. So write
@@ -149,7 +165,7 @@ export interface System {
    * `EVENT_NOT_TAKEN`, `EVENT_REFUSED`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`, `ACTOR_CRASHED`, `ACTOR_PARKED`,
    * `SYSTEM_STOPPED`.
    */
-  ask<TReply extends Message = Message, const TMessage extends Message = AnyMessage, TTo extends Address = Address>(
+  ask<TReply extends Message = Message, TMessage extends Message = AnyMessage, TTo extends Address = Address>(
     to: TTo,
     message: MessageAt<TTo, TMessage>,
     options?: AskOptions,

@@ -1,6 +1,7 @@
 import type { Address, HostInput, HostValues, Message, Protocol } from '@synod/protocol';
 import type { MessageFor } from '@synod/protocol/internal/define';
-import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom } from 'xstate';
+import type { EventOutcome } from '@synod/statechart/internal/host';
+import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom, SnapshotFrom } from 'xstate';
 import type { CellOptions } from './cells/types.ts';
 
 // The types of an actor's events and input, derived from its machine.
@@ -27,8 +28,20 @@ export type EventOf<TMachine extends AnyStateMachine> = Unstamped<EventFrom<TMac
 export type UntypedMessage<TMessage extends Message> = string extends TMessage['type'] ? TMessage : never;
 
 /** The message for an address: one that it takes if it is an `AddressOf`, and otherwise `TMessage`. */
-export type MessageAt<TTo, TMessage extends Message> =
-  ([MessageFor<TTo>] extends [never] ? TMessage : Unstamped<MessageFor<TTo>> & Message) | UntypedMessage<TMessage>;
+export type MessageAt<TTo, TMessage> = [MessageFor<TTo>] extends [never]
+  ? TMessage
+  : Unstamped<MessageFor<TTo>> & Message;
+
+/** `any` for the snapshot of an unknown machine, so that each `Actor` is still an `Actor<AnyStateMachine>`. */
+type AnyIfUntyped<TSnapshot> = TSnapshot extends { value: infer TValue }
+  ? 0 extends 1 & TValue
+    ? TValue
+    : unknown
+  : unknown;
+
+/** The snapshot after an event, with the `outcome` of that event. */
+export type DispatchedSnapshot<TMachine extends AnyStateMachine> = SnapshotFrom<TMachine> &
+  AnyIfUntyped<SnapshotFrom<TMachine>> & { readonly outcome: EventOutcome };
 
 /** The type of an actor's `on` method, as in XState. */
 export type EmitSubscriber<TMachine extends AnyStateMachine> = <TType extends EmittedFrom<TMachine>['type'] | '*'>(

@@ -3,6 +3,7 @@
 import type { Address, Message } from '@synod/protocol';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
 import { createMemoryNetwork, createVirtualClock, type LogEntry, type PeerRules } from '../src/index.ts';
 import { counter, ofType, traced } from './support.ts';
 
@@ -38,6 +39,12 @@ describe('rules', () => {
     expect(logged).toMatchObject([
       { code: 'ACTOR_FORBIDDEN', text: expect.stringContaining('visitor-1 may not reach till') },
     ]);
+  });
+
+  it("let a visitor's ask fail at once if its event is not taken", async () => {
+    const { server, visitor, outcome } = await shop({ 'visitor-*': ['room'] });
+    await server.system.spawn('room', createMachine({}));
+    expect(await outcome(visitor.ask('room@shop', READ))).toBe('EVENT_NOT_TAKEN');
   });
 
   it('also apply to actor snapshots and cluster messages', async () => {

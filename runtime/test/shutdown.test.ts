@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AnyStateMachine, createMachine, fromPromise } from 'xstate';
 import { createMemoryStorage, createSystem, type SystemOptions } from '../src/index.ts';
-import { crashable } from './support.ts';
+import { crashable, throws } from './support.ts';
 
 /** A node with an order that calls one service after the other. Each call takes the next of `durations`. */
 async function start(persist: boolean, durations: readonly number[], options: Partial<SystemOptions> = {}) {
@@ -114,6 +115,18 @@ describe('a persisted actor in the second wait of a shutdown', () => {
     await shutDown();
     expect(calls.slice(3)).toEqual(['end 1', 'event', ...later]);
   });
+});
+
+it('the rejection of an async action of a plain actor stays unhandled', async () => {
+  const listeners = process.listeners('unhandledRejection');
+  process.removeAllListeners('unhandledRejection');
+  onTestFinished(() => {
+    for (const listener of listeners) process.on('unhandledRejection', listener);
+  });
+  const unhandled = once(process, 'unhandledRejection');
+  const { system } = await crashable();
+  await system.spawn('mailer', createMachine({ entry: async () => throws() }));
+  expect((await unhandled)[0]).toMatchObject({ message: 'no such item' });
 });
 
 it.each([-1, Number.NaN, '5000', 4_000_000])('createSystem refuses the handOverMs %s', async (handOverMs) => {
