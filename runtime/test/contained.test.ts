@@ -101,7 +101,7 @@ it('a spawn whose first action throws leaves no record', async () => {
   expect(await system.stored()).toEqual([]);
 });
 
-describe.each([1, 30_000])('a machine whose promise keeps failing after %i ms', (ms) => {
+describe.each([1, 30_000])('a persisted machine whose promise fails after %i ms', (ms) => {
   async function parked() {
     const node = await crashable(undefined, { snapshots: chandyLamport({ nodes: ['a'] }) });
     const charge = vi.fn(() => new Promise((_, reject) => node.clock.setTimer(() => reject(new Error('503')), ms)));
@@ -118,7 +118,7 @@ describe.each([1, 30_000])('a machine whose promise keeps failing after %i ms', 
   it('is parked with its state and its error, while the system continues', async () => {
     const { system, actor, charge, outcome, log } = await parked();
     expect(system.parked).toMatchObject([{ name: 'order', error: { message: '503' }, snapshot: { value: 'paying' } }]);
-    expect([charge.mock.calls.length, await outcome]).toEqual([11, '503']);
+    expect([charge.mock.calls.length, await outcome]).toEqual([1, '503']);
     expect(log.at(-1)?.text).toContain('parked');
     await expect(system.ask(actor.address, { type: 'X' })).rejects.toMatchObject({ code: 'ACTOR_PARKED' });
     expect((await system.snapshot()).actors['order@a']?.value).toBe('paying');
