@@ -63,7 +63,7 @@ const BOOKKEEPING = {
   PageReference: 'id sent',
   AttemptsRecord: 'deaths deathsAlone watchMs at by',
   KeyReceipt: 'key sender code',
-  CallerRecord: 'caller floor applied at revision',
+  CallerRecord: 'caller floor applied at revision undone',
 };
 
 it('each stored field has a rule for new versions', () => {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
 import { TestInstances } from './instances.ts';
 
 it('a client that has seen a step in the store also sees its undo', async () => {
@@ -27,17 +28,45 @@ it('a client that has seen a step in the store also sees its undo', async () => 
     expect(snapshot).toMatchObject({ revision: 3, context: { balance: 0 } });
 });
 
-it("a call fails if the write of its action's change in place fails", async () => {
+it.each(['refused', 'lost'] as const)('a request runs its actions once, if the write of its undo is %s', async (fault) => {
   const world = new TestInstances();
+  let mails = 0;
   let faults = 0;
-  const join = ({ context }: { context: { guests: string[] } }): void => {
-    faults = context.guests.push('ann');
+  const mail = (): void => {
+    faults = Number(++mails === 1);
+    throw new Error('the mail server has hung up');
   };
-  const machine = createMachine({ id: 'party', context: { guests: [] as string[] }, on: { JOIN: { actions: join } } });
-  const party = (await world.open('a', machine)).get('1');
-  await world.settle(party.create());
-  world.storeFault = (_, method) => (method === 'commit' && faults-- > 0 ? 'refused' : undefined);
-  const refusal = { code: 'CONTEXT_MUTATED', definite: false };
-  await expect(world.settle(party.send({ type: 'JOIN' }))).rejects.toMatchObject(refusal);
-  expect((await world.settle(party.getSnapshot()))?.context.guests).toEqual([]);
+  const machine = createMachine({ id: 'letter', context: { isSent: false }, on: { SEND: { actions: [assign({ isSent: true }), mail] } } });
+  const letter = (await world.open('a', machine)).get('1');
+  await world.settle(letter.create());
+  world.storeFault = (_, method) => (method === 'commit' && faults-- > 0 ? fault : undefined);
+  const send = () => world.settle(letter.send({ type: 'SEND' }, { key: 'k' }));
+  await expect(send()).rejects.toMatchObject({ code: 'EVENT_REFUSED', definite: false });
+  expect([mails, (await world.settle(letter.getSnapshot()))?.context]).toEqual([1, { isSent: false }]);
+  await expect(send()).rejects.toMatchObject({ code: 'EVENT_REFUSED' });
+  expect(mails).toBe(2);
+});
+
+it('an action that throws on the report of a rejected message parks its entity, and runs once', async () => {
+  const world = new TestInstances();
+  let mails = 0;
+  const mail = (): void => {
+    if (++mails === 1) throw new Error('the mail server has hung up');
+  };
+  const machine = createMachine({
+    id: 'account',
+    context: { isRefunded: false },
+    on: {
+      PAY: { actions: sendToEntity('account', 'nobody', { type: 'CREDIT' }) },
+      'entity.undelivered': { actions: [assign({ isRefunded: true }), mail] },
+    },
+  });
+  const account = (await world.open('a', machine)).get('1');
+  await world.settle(account.create());
+  await world.settle(account.send({ type: 'PAY' }));
+  await world.clock.advance(3_600_000);
+  expect([mails, (await world.settle(account.getSnapshot()))?.status]).toEqual([1, 'error']);
+  await world.settle(account.resume());
+  await world.clock.advance(60_000);
+  expect([mails, (await world.settle(account.getSnapshot()))?.context]).toEqual([2, { isRefunded: true }]);
 });

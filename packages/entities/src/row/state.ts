@@ -125,6 +125,8 @@ export interface CallerRecord {
   readonly revision: number;
   /** The outcome of that request, if it was an event. */
   readonly outcome?: StoredOutcome | undefined;
+  /** The number of the caller's latest request, if its step was undone. A further try would repeat its actions. */
+  readonly undone?: number | undefined;
 }
 
 /** The last request of an instance, or the message with a key, whose failure is in the history. */

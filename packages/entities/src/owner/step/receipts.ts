@@ -30,8 +30,9 @@ export function classifyRequest(state: EntityState, request: NumberedRequest, no
   // A wrong clock may have set `forgottenAt`, so it counts only where a forgotten record would matter.
   const mayBeForgotten = !isFirst && !record && !operation.sender && at <= state.forgottenAt;
   if (mayBeForgotten || at < now - MAX_REQUEST_AGE_MS || sequence < (record?.floor ?? 0)) return 'expired';
-  // If a later request was applied, this one was already handled and changed nothing.
-  return record?.applied.some((each) => each > sequence) ? 'overtaken' : 'new';
+  if (record?.undone === sequence) return 'undone';
+  // If a later request has had a step, this one was already handled and changed nothing.
+  return record?.applied.some((each) => each > sequence) || sequence < (record?.undone ?? sequence) ? 'overtaken' : 'new';
 }
 
 const MAX_PURPOSE_LENGTH = 200;
@@ -106,7 +107,7 @@ export function recordRequest(
   });
 }
 
-/** Removes the record of a request whose step is undone. */
+/** Frees the key of a request whose step is undone. Only the app may repeat that request. */
 export const withoutReceipt = (
   state: EntityState,
   { caller, sequence, operation }: NumberedRequest,
@@ -114,7 +115,7 @@ export const withoutReceipt = (
   receipts: state.receipts.filter(({ key }) => !keysOf(operation).includes(key)),
   callers: state.callers.map((each) =>
     each.caller === caller && each.applied.includes(sequence)
-      ? { ...each, revision: 0, applied: each.applied.filter((number) => number !== sequence) }
+      ? { ...each, revision: 0, undone: sequence, applied: each.applied.filter((number) => number !== sequence) }
       : each,
   ),
 });

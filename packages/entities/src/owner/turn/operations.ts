@@ -52,10 +52,11 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (type !== 'delete' && !(receipt && sender)) entity.checkUsable();
   if (receipt) return undefined;
   if (kind === 'overtaken' && !event && !needsFreeId(request.operation)) return undefined;
-  if (kind === 'overtaken')
+  if (kind === 'overtaken' || kind === 'undone')
     throw new SynodError(
       'EVENT_REFUSED',
       `The entity ${row.label} refused the request; the answer with its reason was lost.`,
+      { definite: kind === 'overtaken' },
     );
   if (kind === 'expired') throw entityTimeoutError(row.label, "it is too old; check the instances' clocks.", false);
   if (sender) return receive(entity, request, isAlone);

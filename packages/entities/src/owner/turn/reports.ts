@@ -11,7 +11,7 @@ import { send } from './send.ts';
 // Reports rejected messages to their sender. If that takes a report, the step removes the message.
 
 /**
- * An entity that throws on `entity.undelivered` this often in a row is parked.
+ * An entity that throws on `entity.undelivered` this often in a row is parked, and at once if an action has run.
  * The event may stand for a refund, so it is never dropped.
  */
 const MAX_REFUSED_REPORTS = 10;
@@ -77,7 +77,7 @@ async function reportAll(entity: LoadedEntity, rejections: readonly Rejection[])
     if (outcome === 'stored') entity.refusedReports = 0;
     if (!isSynodError(outcome)) continue;
     row.host.context.warn(outcome.code, outcome.message, outcome.cause);
-    if (++entity.refusedReports % MAX_REFUSED_REPORTS === 0) reasonToPark = outcome;
+    if (++entity.refusedReports % MAX_REFUSED_REPORTS === 0 || !outcome.definite) reasonToPark = outcome;
   }
   if (reasonToPark) await machine.stop()?.then(() => machine.park(reasonToPark));
   for (const [at, { settle }] of open.entries()) settle(outcomes[at] === true || outcomes[at] === 'stored');

@@ -21,6 +21,12 @@ export class SimulatedApp {
   readonly starts = new Map<string, number>();
   /** For some ids, what the entity's promises and callbacks do to their process when they start. */
   readonly harms = new Map<string, (incarnation: Incarnation) => void>();
+  /** The entities in which the action of a timer or a report has thrown in this round. They may be parked. */
+  readonly halted = new Set<string>();
+  /** Gets each such entity. */
+  onHalt = (_id: string): void => {};
+  /** How often the throwing action of each note has run. */
+  readonly actions = new Map<string, number>();
   readonly #world: SimulatedWorld;
   readonly #plan: EntityPlan;
   readonly #random: RandomStream;
@@ -74,9 +80,13 @@ export class SimulatedApp {
         this.oracle.computed(note);
       },
       action: (id, { note }) => {
-        // Only failures on timers and bounces count toward parking.
-        if (!this.oracle.thrown.has(note) && (!/^(timer|bounced)/.test(note) || this.#mayFail(id)))
-          fail('action', note);
+        this.actions.set(note, (this.actions.get(note) ?? 0) + 1);
+        if (this.oracle.thrown.has(note)) return;
+        if (/^(timer|bounced)/.test(note)) {
+          this.halted.add(id);
+          this.onHalt(id);
+        }
+        fail('action', note);
       },
       callback: (id, note) => {
         called('the callback', id);

@@ -37,7 +37,7 @@ const TEMPORARY = [
 export class Callers {
   readonly fleet: Fleet;
   /** Whether the current drill gives an entity a reason to be parked. */
-  mayBeParked = (_id: string): boolean => false;
+  drillMayPark = (_id: string): boolean => false;
   /** The events that a guard must refuse. */
   readonly refusals: { readonly to: string; readonly note: string; readonly write: Write }[] = [];
   readonly #usedKeys = new Set<string>();
@@ -45,6 +45,10 @@ export class Callers {
 
   constructor(fleet: Fleet) {
     this.fleet = fleet;
+  }
+
+  mayBeParked(id: string): boolean {
+    return this.drillMayPark(id) || this.fleet.app.halted.has(id);
   }
 
   /** Returns a new name for a note, a key or an entity. */
@@ -320,7 +324,6 @@ export class Callers {
       TEMPORARY.includes(code) ||
       hasThrown ||
       (code === 'EVENT_REFUSED' && message.includes('its reason was lost')) ||
-      (code === 'CONTEXT_MUTATED' && app.oracle.changesInPlace(what)) ||
       code === 'ENTITY_NOT_FOUND' ||
       (code === 'KEY_REUSED' && what.startsWith('reuse')) ||
       (['ENTITY_EXISTS', 'ENTITY_DONE'].includes(code) && isTransient(id));

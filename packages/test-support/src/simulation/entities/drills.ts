@@ -112,7 +112,7 @@ async function newVersion(stage: Stage): Promise<void> {
   const [unchanged] = await createSome(stage, 'unchanged', 1);
   const isStormy = random.chance(0.3);
   // If the only instance of the new version fails, that is a rollback.
-  if (isStormy) callers.mayBeParked = (id) => id !== unchanged;
+  if (isStormy) callers.drillMayPark = (id) => id !== unchanged;
   await Promise.all([deploy(stage, 2), isStormy && nemesis.storm()]);
   await callers.succeeds('a read succeeds', callers.read(unchanged));
   if (random.chance(0.5)) await rollBack(stage, unchanged);
@@ -130,7 +130,7 @@ async function rollBack(stage: Stage, unchanged: string): Promise<void> {
   const { callers, world, fleet } = stage;
   const [kept] = await createSome(stage, 'stranded', 1);
   const [deleted] = await createSome(stage, 'stranded', 1);
-  callers.mayBeParked = (id) => id !== unchanged;
+  callers.drillMayPark = (id) => id !== unchanged;
   await deploy(stage, 1);
   await callers.succeeds('a read does not prevent a rollback', callers.send(unchanged));
   for (const attempt of [callers.send(kept), callers.read(kept)])
@@ -166,7 +166,7 @@ async function harmfulEntity(stage: Stage): Promise<void> {
   world.count(name);
   world.note(`${id} is an ${name}`);
   await Promise.all(neighbours.map((each) => send(stage, each, job())));
-  callers.mayBeParked = (each) => each === id;
+  callers.drillMayPark = (each) => each === id;
   const isThrowing = harm === harms['entity that keeps throwing'];
   // A callback that throws in the step of an event would only refuse that event.
   const task = {
@@ -295,7 +295,7 @@ async function unreadableRow(stage: Stage): Promise<void> {
   const { callers, fleet } = stage;
   const [id] = await createSome(stage, 'transient-damaged', 1);
   await send(stage, id, { job: { note: callers.name('job'), ms: 3_600_000 } });
-  callers.mayBeParked = (each) => each === id;
+  callers.drillMayPark = (each) => each === id;
   const restarted = fleet.restart(fleet.plan.nodes, 'crash');
   await stage.world.sleep(40);
   fleet.database.damage(id);

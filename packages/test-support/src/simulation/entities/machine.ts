@@ -1,4 +1,5 @@
 import { callerOf, type EntityUndelivered, sendToEntity } from '@synod/entities';
+import { asAssign } from '@synod/protocol';
 import {
   type AnyStateMachine,
   assign,
@@ -22,8 +23,8 @@ export interface Task {
   readonly messages?: readonly { readonly to: string; readonly task: Task; readonly creates?: boolean }[];
   /** A message that its receiver does not take: it has no transition for it, or forwards it to a child without one. */
   readonly letter?: { readonly to: string; readonly type: 'UNKNOWN' | 'FORWARD' };
-  /** Whether a custom action pushes the note onto `marks`, in place. */
-  readonly marks?: boolean;
+  /** What pushes the note onto `marks`, in place. A custom action must fail its step. */
+  readonly marks?: 'assign' | 'action';
   readonly emits?: boolean;
   readonly listens?: boolean;
   readonly finishes?: boolean;
@@ -113,7 +114,8 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
         });
         if (task.emits) enqueue.emit({ type: 'noted', note: task.note });
         if (task.throws === 'action') enqueue(() => hooks.action(context.id, task));
-        if (task.marks) enqueue(({ context }) => void context.marks.push(task.note));
+        const mark = (args: { context: Journal }) => void args.context.marks.push(task.note);
+        if (task.marks) enqueue(task.marks === 'assign' ? (asAssign(mark) as never) : mark);
         if (task.letter) {
           const { to, type } = task.letter;
           enqueue(sendToEntity(hooks.kindOf(to), to, { type, note: task.note }) as never);

@@ -62,8 +62,6 @@ export class JournalOracle {
   readonly #lives = new Map<string, Map<string, Life>>();
   readonly #deletes: { readonly id: string; readonly write: Write }[] = [];
   readonly #creates = new Map<string, Write>();
-  /** For each entity, the changes in place that an answer has shown, and when. */
-  readonly #marks = new Map<string, Map<string, number>>();
   readonly #expected = new Map<string, Expected>();
   #tick = 0;
 
@@ -108,24 +106,16 @@ export class JournalOracle {
   answered(before: Knowledge, journal: Journal | undefined, isFromStore = false): void {
     this.#checkFresh(before, journal);
     const current = journal && this.saw(before.id, journal, isFromStore);
-    if (journal) this.#checkMarks(before, journal);
+    if (journal) this.#checkMarks(before.id, journal);
     if (current) current.aliveAt = Math.max(current.aliveAt, before.at);
     for (const life of before.lengths.keys()) if (life !== current) life.endedAt = Math.min(life.endedAt, ++this.#tick);
   }
 
-  /** Only lasting entities get marks. A repeated request may get an earlier snapshot, whose last note is its own. */
-  #checkMarks({ id, at }: Knowledge, { marks, notes }: Journal): void {
-    const seen = this.#marks.get(id) ?? new Map<string, number>();
-    this.#marks.set(id, seen);
-    for (const [note, seenAt] of seen) {
-      const isLost = seenAt < at && notes.includes(note) && !marks.includes(note);
-      this.#world.check('a change in place that was seen is never lost', isLost && `${id} lacks the mark ${note}`);
-    }
-    for (const [index, note] of marks.entries()) {
-      const isStray = !notes.includes(note) || marks.indexOf(note) < index;
-      this.#world.check('a change in place belongs to one step', isStray && `${id} has the mark ${note} without one`);
-      if (!seen.has(note)) seen.set(note, ++this.#tick);
-    }
+  #checkMarks(id: string, { marks, notes }: Journal): void {
+    const assigned = notes.filter((note) => this.#expected.get(note)?.task.marks === 'assign');
+    if (assigned.length + marks.length === 0) return;
+    const isWrong = assigned.join() !== marks.join();
+    this.#world.check('only assign changes a context in place', isWrong && `${id} has ${marks} for ${assigned}`);
   }
 
   /** The notes of the stored steps that have sent a message which its receiver does not take. */
@@ -154,7 +144,7 @@ export class JournalOracle {
   /** Judges a journal that may be out of date. A read of the store may show a last step that is about to throw. */
   saw(id: string, { life: name, notes: all }: Journal, isFromStore: boolean): Life {
     const last = this.#expected.get(all.at(-1) ?? '')?.task;
-    const notes = isFromStore && (last?.throws || last?.listens || last?.marks) ? all.slice(0, -1) : all;
+    const notes = isFromStore && (last?.throws || last?.listens || last?.marks === 'action') ? all.slice(0, -1) : all;
     const lives = this.#livesOf(id);
     const life: Life = lives.get(name) ?? { name, notes: [], aliveAt: 0, endedAt: Infinity, latest: new Map() };
     lives.set(name, life);
@@ -169,9 +159,9 @@ export class JournalOracle {
     this.#get(note).computedAt ??= this.#world.time.now();
   }
 
-  /** A step fails if a guard has read the context after the place of an action that changes it in place. */
+  /** Whether a custom action of the step changes the context, which must fail it. */
   changesInPlace(note: string): boolean {
-    return this.#expected.get(note)?.task.marks === true;
+    return this.#expected.get(note)?.task.marks === 'action';
   }
 
   /** Records an effect that may only follow the stored step of `note`. */

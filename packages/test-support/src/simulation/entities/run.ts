@@ -1,8 +1,9 @@
 import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
-import { ANSWER_MS, Callers } from './callers.ts';
+import { ANSWER_MS, type Attempt, Callers } from './callers.ts';
 import { checkService, ROUNDS, type Stage } from './drills.ts';
 import { Fleet, READER, SCRIPT } from './fleet.ts';
 import { checkStoredHistory } from './histories.ts';
+import type { Task } from './machine.ts';
 import { EntityNemesis } from './nemesis.ts';
 import type { EntityPlan } from './plan.ts';
 import { LASTING, TRAFFIC_IDS, Traffic } from './traffic.ts';
@@ -30,6 +31,7 @@ async function runRounds(stage: Stage): Promise<void> {
   const { store, features, rounds } = fleet.plan;
   for (const each of [`the store "${store}"`, ...features]) world.count(`seed with ${each}`);
   await Promise.all(LASTING.map((id) => callers.succeeds('an entity is created', callers.getOrCreate(id))));
+  fleet.app.onHalt = (id) => world.background(() => resumeSoon(stage, id));
   for (const round of rounds) {
     const timer = world.time.setTimer(() => world.fail('a round ends', `"${round}" does not`), ROUND_MS);
     for (const node of fleet.nodes) await fleet.pick([node]);
@@ -39,7 +41,8 @@ async function runRounds(stage: Stage): Promise<void> {
     await ROUNDS[round](stage);
     world.note('the faults have ended');
     await checkRecovery(stage);
-    callers.mayBeParked = () => false;
+    callers.drillMayPark = () => false;
+    fleet.app.halted.clear();
     timer.cancel();
   }
   if (!fleet.app.has('dead letters')) return;
@@ -61,19 +64,34 @@ async function checkLetters({ world, fleet, callers }: Stage, property: string):
   }
 }
 
-/** During faults, a crash may skip the action. While a job runs, no guard follows it, which would fail its step. */
-async function checkChangesInPlace({ world, callers }: Stage): Promise<void> {
-  for (const id of LASTING) {
-    const instance = await callers.fleet.pick(callers.fleet.plan.nodes);
-    await callers.send(id, { note: callers.name(), job: { note: callers.name('job'), ms: 1_000 } })(instance);
-    const note = callers.name();
-    const { value } = await callers.send(id, { note, marks: true })(instance);
-    if (value)
-      world.check(
-        'a change in place is stored before the answer',
-        !value.context.marks.includes(note) && `${id} lacks ${note}`,
-      );
-  }
+/** An operator resumes an entity that the error of an action has parked. */
+async function resumeSoon({ world, callers }: Stage, id: string): Promise<void> {
+  const nodes = callers.fleet.plan.nodes;
+  await world.sleep(2_000);
+  const resume = callers.resume(id);
+  const attempt: Attempt = async (instance) => {
+    const outcome = await resume(instance);
+    return outcome.error?.code === 'ENTITY_NOT_FOUND' ? {} : outcome;
+  };
+  await callers.succeeds('an entity is resumed after the error of an action', attempt, nodes, ROUND_MS);
+}
+
+/** During faults, a crash may skip the action, or the undo of its step. */
+async function checkFailedAction(stage: Stage): Promise<void> {
+  const { world, callers, fleet } = stage;
+  const { app } = fleet;
+  const { onHalt } = app;
+  const id = callers.name('halting');
+  const task: Task = { note: callers.name('timer'), throws: 'action' };
+  app.onHalt = (each) => each === id || onHalt(each);
+  await callers.succeeds('an entity is created', callers.getOrCreate(id), fleet.plan.nodes);
+  const send = callers.send(id, { note: callers.name(), timer: { ms: 10, task } }, true);
+  await callers.succeeds('an entity takes an event', send, fleet.plan.nodes);
+  await world.sleep(10_000);
+  const runs = app.actions.get(task.note) ?? 0;
+  world.check('an action is not repeated without resume', runs > 1 && `that of ${task.note} has run ${runs} times`);
+  app.onHalt = onHalt;
+  await resumeSoon(stage, id);
 }
 
 async function checkRecovery(stage: Stage): Promise<void> {
@@ -84,7 +102,7 @@ async function checkRecovery(stage: Stage): Promise<void> {
     'entities answer after the faults',
     fleet.nodes.filter((node) => node !== READER),
   );
-  if (fleet.app.has('changes in place')) await checkChangesInPlace(stage);
+  if (fleet.app.has('throwing actions')) await checkFailedAction(stage);
   await checkWork(stage);
   await traffic.watchers.finish();
   const statuses = (node: string) =>
