@@ -1,6 +1,6 @@
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { BUILT_IN_ERRORS } from '@synod/protocol/internal/values';
-import { isError, isMap, isPlainDate, isSet, localPrototypeOf } from '@synod/statechart/internal';
+import { isError, isMap, isPlainDate, isSet, isTemporal, localPrototypeOf } from '@synod/statechart/internal';
 import { fieldCode } from '../model/app/generated-values.ts';
 import { MAX_EVENT_BYTES } from '../model/app/resend.ts';
 import { classNameOf } from './leaf-values.ts';
@@ -60,6 +60,7 @@ function partsOf(value: object): object {
 function droppedOf(value: object): string | undefined {
   const prototype = localPrototypeOf(value);
   if (prototype === null) return 'an object without a prototype';
+  if (isTemporal(value)) return undefined;
   const isPlain = prototype === Object.prototype;
   if (!isPlain && prototype !== Array.prototype && !RESTORED.has(prototype) && !isPlainDate(value))
     return isVueRef(value) ? undefined : `an instance of ${classNameOf(value)}`;

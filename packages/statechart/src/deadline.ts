@@ -43,8 +43,7 @@ export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArgume
     correctTimers(system?.scheduler);
     const delayMs = timeLeft(args);
     const follow = system?.[FOLLOW_NEXT_TIMER] ?? (system?.scheduler && !system.scheduler.timingOf && followNextTimer);
-    if (follow && !dueAt.isSchedule && Object.values(self?.logic?.implementations?.delays ?? {}).includes(delay))
-      follow({ until: dueAt, self, startedAt: Date.now() }, context, delayMs);
+    if (follow && !dueAt.isSchedule) follow({ delay, until: dueAt, self, startedAt: Date.now() }, context, delayMs);
     return delayMs;
   };
   return Object.assign(delay, { [DUE_AT]: dueAt, [TIME_LEFT]: timeLeft });

@@ -186,8 +186,8 @@ export {
   type PointInTime,
   TEMPORAL_TYPES,
   type TemporalType,
+  type TemporalValue,
   temporalFrom,
-  temporalKeyOf,
   temporalOn,
   temporalTypeOf,
 } from './temporal.ts';

@@ -1,7 +1,13 @@
 // Moves the waiting deadlines of actors that run under XState's own `createActor`.
 
 import type { AnyActorScope, EventObject } from 'xstate';
-import { followDeadline, type StartedDeadline, type WaitingDeadline, watchDeadline } from './waiting-deadline.ts';
+import {
+  type ComputedDeadline,
+  followDeadline,
+  isNamedIn,
+  type WaitingDeadline,
+  watchDeadline,
+} from './waiting-deadline.ts';
 
 /** XState's record of a timer. It is listed as long as the timer can be cancelled. */
 interface Scheduled {
@@ -19,10 +25,12 @@ const watchedSystems = new WeakSet<System>();
 const deadlinesByActor = new WeakMap<object, Map<Scheduled, WaitingDeadline>>();
 
 /** Follows the timer of the next action, whose delay of `delayMs` has just been computed from `context`. */
-export function followNextTimer(started: StartedDeadline, context: unknown, delayMs: number): void {
+export function followNextTimer(started: ComputedDeadline, context: unknown, delayMs: number): void {
   const scope: AnyActorScope = Object(started.self)._actorScope;
   const { actionExecutor, system, self } = scope;
   const watch = (id: string | undefined) => {
+    const { machine } = self.getSnapshot();
+    if (!machine || !isNamedIn(machine, started)) return;
     const scheduled = scheduledIn(system);
     const timer = id === undefined ? Object.values(scheduled).at(-1) : scheduled[`${self.sessionId}.${id}`];
     const deadlines = deadlinesByActor.get(self) ?? new Map();

@@ -18,6 +18,9 @@ export type TemporalType = (typeof TEMPORAL_TYPES)[number];
 /** A `Date`, a `Temporal.Instant`, a `Temporal.ZonedDateTime`, or milliseconds since 1970. */
 export type PointInTime = Date | number | { readonly epochMilliseconds: number };
 
+/** Any value of Temporal. An app needs no declarations of Temporal for this type. */
+export type TemporalValue = { readonly [Symbol.toStringTag]: `Temporal.${TemporalType}` };
+
 const TYPES_BY_TAG = new Map<unknown, TemporalType>(TEMPORAL_TYPES.map((type) => [`Temporal.${type}`, type]));
 
 export const isTemporalType = (name: unknown): name is TemporalType => TEMPORAL_TYPES.includes(name as never);

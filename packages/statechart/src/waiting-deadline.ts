@@ -5,7 +5,7 @@
 // time, which may come from the event that started it, or from an earlier release of the app. Both calls see the clock
 // of the timer's start and the same random numbers, so only the context can make a difference.
 
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import type { DueAt } from './deadline.ts';
 import { unlessThrown } from './errors.ts';
 import { withWallClock } from './host/wall-clock.ts';
@@ -22,12 +22,21 @@ export const UNKNOWN_EVENT = new Proxy(INIT, {
 });
 
 /** The timer of a deadline. `self` is the actor that has started it. */
-export interface StartedDeadline {
+interface StartedDeadline {
   readonly until: DueAt<unknown>;
   readonly self: { readonly system: unknown };
   /** In milliseconds since 1970. */
   readonly startedAt: number;
 }
+
+/** A deadline that XState is computing. `delay` is the function that the machine has. */
+export interface ComputedDeadline extends StartedDeadline {
+  readonly delay: unknown;
+}
+
+/** Only a deadline of `delays` moves, because a restore finds its function by that name. */
+export const isNamedIn = ({ implementations }: AnyStateMachine, { delay }: ComputedDeadline): boolean =>
+  Object.values<unknown>(implementations.delays).includes(delay);
 
 export interface WaitingDeadline extends StartedDeadline {
   /** The time that the function gives for the context before the next step, if any. */

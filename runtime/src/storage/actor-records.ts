@@ -1,6 +1,5 @@
 import { Sequence } from '@synod/protocol';
 import type { DurableState } from '@synod/protocol/internal/host';
-import { nextTurn } from '#platform';
 import type { RecordOperation } from './field-writes.ts';
 import type { Database } from './lmdb-open.ts';
 import {
@@ -69,7 +68,7 @@ export async function* scanValues(
     const head = record && decodeHead(key, record);
     if (head?.kind === 'value') yield [actor, head.value];
     start = keyAfterPrefix(actorPrefix(actor));
-    if (count % CHUNK === 0) await new Promise<void>(nextTurn);
+    if (count % CHUNK === 0) await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
@@ -94,7 +93,7 @@ export async function readActor(database: Database, actor: string): Promise<Acto
       if (++count === CHUNK) start = Buffer.concat([key, Buffer.from([0])]);
     }
     if (count < CHUNK) return reader.finish();
-    await new Promise<void>(nextTurn);
+    await new Promise((resolve) => setImmediate(resolve));
   }
 }
 

@@ -1,4 +1,3 @@
-import { nextTurn } from '#platform';
 import type { RecordOperation } from './field-writes.ts';
 
 /** A queued write or erasure. */
@@ -53,7 +52,7 @@ export class GroupCommit {
   async #run(): Promise<void> {
     while (this.#queue.length > 0) {
       // Wait one turn, so that the writes of the current turn join this commit.
-      await new Promise<void>(nextTurn);
+      await new Promise((resolve) => setImmediate(resolve));
       const group = this.#takeGroup();
       try {
         await this.#commitAll(group);

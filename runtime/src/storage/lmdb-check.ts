@@ -1,5 +1,4 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
-import { nextTurn } from '#platform';
 import { DeferredLeaves } from './deferred-leaves.ts';
 import {
   assertIntact,
@@ -230,7 +229,7 @@ class Check {
       assertIntact(depth <= Math.min(tree.depth, MAX_DEPTH), 'a tree is deeper than it says');
       if (this.#read >= this.#nextTurn) {
         this.#nextTurn = this.#read + TURN_PAGES;
-        await new Promise<void>(nextTurn);
+        await new Promise((resolve) => setImmediate(resolve));
       }
       const nodes = this.#page(walk, page, depth, low, high);
       for (const [slot, node] of nodes.entries()) {

@@ -2,7 +2,6 @@ import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { nextTurn } from '#platform';
 import { backUpDirectory } from './backup.ts';
 import { DiskSpaceReserve, maxBatchBytes } from './disk-space.ts';
 import type { RecordOperation } from './field-writes.ts';
@@ -308,6 +307,6 @@ export class LoggedFile {
 async function commitError(error: unknown): Promise<unknown> {
   const { commitError: reason } = error as { commitError?: Promise<never> };
   if (!reason) return error;
-  const soon = new Promise((resolve) => nextTurn(() => resolve(error)));
+  const soon = new Promise((resolve) => setImmediate(() => resolve(error)));
   return Promise.race([reason.catch((cause: unknown) => cause), soon]);
 }

@@ -1,4 +1,4 @@
-import type { PointInTime } from '@synod/statechart/internal';
+import type { PointInTime, TemporalValue } from '@synod/statechart/internal';
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { EntityFields, EntityStatus } from '../contract/store.ts';
 import type { EntityTrouble, FailedCall, RetryingPromise } from './trouble-types.ts';
@@ -10,12 +10,13 @@ type StatePaths<TValue> = string extends TValue
     ? TValue
     : { [Key in keyof TValue & string]: Key | `${Key}.${StatePaths<NonNullable<TValue[Key]>>}` }[keyof TValue & string];
 
-type StoredField<TValue> = TValue extends Date ? string : TValue extends undefined ? null : TValue;
+type StoredField<TValue> = TValue extends Date | TemporalValue ? string : TValue extends undefined ? null : TValue;
 
 type AnyOf<TValue> = TValue | readonly TValue[];
 
 /**
- * Selects the entities that `list` returns. All conditions must hold. A time is a Date, or milliseconds since 1970.
+ * Selects the entities that `list` returns. All conditions must hold. A time is a Date, a Temporal value with a
+ * point in time, or milliseconds since 1970.
  * An array in `state` or `where` selects any of its values, so an empty one selects nothing. The lengths of a query's
  * arrays may multiply to at most 100.
  */

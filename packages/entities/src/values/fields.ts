@@ -1,4 +1,4 @@
-import { isDate, isPromise, isTemporal, millisecondsOf } from '@synod/statechart/internal';
+import { isDate, isPromise, isTemporal, millisecondsOf, type TemporalValue } from '@synod/statechart/internal';
 import type { EntityFields } from '../contract/store.ts';
 import { storableText } from './values.ts';
 
@@ -7,11 +7,7 @@ const MAX_FIELDS_BYTES = 4_096;
 
 /** The values that the option `fields` may return. */
 export type FieldValues<TFields = EntityFields> = {
-  readonly [Name in keyof TFields]:
-    | EntityFields[string]
-    | Date
-    | { readonly [Symbol.toStringTag]: `Temporal.${string}` }
-    | undefined;
+  readonly [Name in keyof TFields]: EntityFields[string] | Date | TemporalValue | undefined;
 };
 
 /** Returns undefined for a value that no field can have. */

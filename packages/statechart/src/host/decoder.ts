@@ -83,7 +83,7 @@ export class StorageDecoder {
   #marked(fields: Fields, owner: ActorIdPath): unknown {
     if (ERROR in fields) return errorOf(fields as unknown as StoredError);
     if (BUFFER in fields) return NodeBuffer?.from(fields[BUFFER]) ?? fields[BUFFER];
-    if (TEMPORAL in fields) return temporalFrom(fields[TEMPORAL], fields.text);
+    if (TEMPORAL in fields) return temporalFrom(...(fields[TEMPORAL] as [unknown, unknown]));
     if (SENDER in fields) {
       const { [SENDER]: stamp, ...event } = fields;
       return withSender(event as unknown as EventObject, ...(stamp as [Address, number]));

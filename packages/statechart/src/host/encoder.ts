@@ -152,7 +152,7 @@ export class StorageEncoder {
       return NodeBuffer?.isBuffer(value) ? { [BUFFER]: copy } : this.#audited(value, copy, depth);
     }
     const type = temporalTypeOf(value);
-    if (type) return { [TEMPORAL]: type, text: String(value) };
+    if (type) return { [TEMPORAL]: [type, String(value)] };
     if (!isError(value))
       this.#refuse(
         depth,

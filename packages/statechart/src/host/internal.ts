@@ -97,7 +97,7 @@ export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { finishedStatesOf } from './settle.ts';
 export type { ChartShape, MachineShape, StateShape } from './shape.ts';
-export { ACTOR, BUFFER, CHILD, ERASED, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
+export { ACTOR, BUFFER, CHILD, ERASED, ERROR, hasEscape, RESERVED, SENDER, TEMPORAL } from './storable.ts';
 export type { Successor } from './successor.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { type DeferredEffect, StepTransaction, type StepTrigger } from './transaction.ts';

@@ -42,7 +42,7 @@ function typedForm(value: unknown, types: TypedPlace[], path: Path): [kind: Kind
   if (isDate(value)) return Number.isNaN(value.getTime()) ? ['Invalid Date', null] : ['Date', value];
   if (isMap(value)) return ['Map', itemsToJson([...value], types, path)];
   if (isSet(value)) return ['Set', itemsToJson([...value], types, path)];
-  if (isPlainObject(value)) return [value[TEMPORAL] as TemporalType, value.text];
+  if (isPlainObject(value)) return value[TEMPORAL] as [TemporalType, string];
   const type = temporalTypeOf(value);
   if (type) return [type, String(value)];
   if (isBytes(value)) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
@@ -147,8 +147,7 @@ function revived(kind: TypedPlace[0], form: unknown, isItem: boolean): unknown {
   if (typeof kind === 'object') return isPlainObject(form) ? { ...kind, [ERROR]: { ...form, ...kind[ERROR] } } : form;
   if (kind === 'undefined') return isItem && form === null ? undefined : form;
   if (kind === 'Date') return typeof form === 'string' && !Number.isNaN(Date.parse(form)) ? new Date(form) : form;
-  if (isTemporalType(kind))
-    return unlessThrown(() => temporalFrom(kind, form)) ? { [TEMPORAL]: kind, text: form } : form;
+  if (isTemporalType(kind)) return unlessThrown(() => temporalFrom(kind, form)) ? { [TEMPORAL]: [kind, form] } : form;
   if (kind === 'Invalid Date') return form === null ? new Date(Number.NaN) : form;
   if (kind === 'bigint') return typeof form === 'string' && /^-?\d+$/.test(form) ? BigInt(form) : form;
   if (kind === 'Map') return Array.isArray(form) && form.every(Array.isArray) ? new Map(form as never) : form;

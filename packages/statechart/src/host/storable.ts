@@ -15,7 +15,7 @@ export const ERROR = 'synod$$error';
 export const SENDER = 'synod$$sender';
 /** Marks the bytes of a Node Buffer. */
 export const BUFFER = 'synod$$buffer';
-/** Marks a Temporal value. The field has its type, and the field `text` its text. */
+/** Marks a Temporal value. The field has its type and its text, as a pair. */
 export const TEMPORAL = 'synod$$temporal';
 
 /** Replaces a text that has been erased. */

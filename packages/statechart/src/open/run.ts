@@ -3,7 +3,7 @@ import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } fr
 import { VirtualEnvironment } from '../ambient/environment.ts';
 import { assert } from '../assert.ts';
 import type { SynodError } from '../errors.ts';
-import { type StartedDeadline, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
+import { type ComputedDeadline, isNamedIn, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
 import type { CalledAction } from '../with-executor.ts';
 import { type ActionHost, performAction, type TimerRequest } from './actions.ts';
 import { ActorTreeDraft } from './draft.ts';
@@ -128,8 +128,8 @@ export class StepExecution implements ActionHost {
     this.#record.emitted({ path: pathOf(ref), event });
   }
 
-  followNextTimer(started: StartedDeadline, context: unknown): void {
-    this.#nextDeadline = watchDeadline(started, context);
+  followNextTimer(started: ComputedDeadline, context: unknown): void {
+    if (isNamedIn(Object(started.self).logic, started)) this.#nextDeadline = watchDeadline(started, context);
   }
 
   /** Executes an action, or defers it until its actor has started. */

@@ -4,7 +4,7 @@ import { FOLLOW_NEXT_TIMER } from '../deadline.ts';
 import { SynodError } from '../errors.ts';
 import { takenTransitionsOf } from '../inspection.ts';
 import { checkSupported } from '../supported.ts';
-import type { StartedDeadline } from '../waiting-deadline.ts';
+import type { ComputedDeadline } from '../waiting-deadline.ts';
 import { createActor } from '../xstate.ts';
 import { type DecisionCall, reportEnqueueCalls } from './decisions.ts';
 import type { ThrownGuardError } from './failures.ts';
@@ -78,7 +78,7 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
     inspect: () => ({ unsubscribe: () => {} }),
     getSnapshot: () => ({ _scheduledEvents: {} }),
     start: () => {},
-    [FOLLOW_NEXT_TIMER]: (started: StartedDeadline, context: unknown) => this.run?.followNextTimer(started, context),
+    [FOLLOW_NEXT_TIMER]: (started: ComputedDeadline, context: unknown) => this.run?.followNextTimer(started, context),
     _relay: (_: PureActorRef, target: PureActorRef, event: EventObject) => this.current.relay(target, event),
     _sendInspectionEvent: (inspection: Inspection) => {
       if (inspection.type === '@xstate.actor') {

@@ -1,6 +1,6 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
-import { isBytes, isDate, isMap, isSet, temporalKeyOf, temporalOn, temporalTypeOf } from '@synod/statechart/internal';
-import { ACTOR, type ActorRecord, CHILD, ERASED, ERROR, SENDER } from '@synod/statechart/internal/host';
+import { isBytes, isDate, isMap, isSet, type TemporalType, temporalOn } from '@synod/statechart/internal';
+import { ACTOR, type ActorRecord, CHILD, ERASED, ERROR, SENDER, TEMPORAL } from '@synod/statechart/internal/host';
 import { mapFields } from '../../history/redact.ts';
 import { MIN_LENGTH, type SoughtTexts } from './sought-texts.ts';
 
@@ -143,7 +143,7 @@ export class Eraser {
   }
 
   #walkObject(value: object, hasNames: boolean, holder: Holder): unknown {
-    if (isBytes(value) || isDate(value) || isLink(value)) return value;
+    if (isBytes(value) || isDate(value) || isLink(value) || TEMPORAL in value) return value;
     if (Array.isArray(value)) return mapItems(value, (item) => this.#walk(item, hasNames, holder));
     const isCollection = isSet(value) || isMap(value);
     const entries: readonly [unknown, unknown][] = isCollection ? [...value.entries()] : Object.entries(value);
@@ -228,12 +228,12 @@ export class Eraser {
       return ERASED;
     }
     if (typeof value === 'boolean') return false;
-    const type = temporalTypeOf(value);
-    if (type) {
-      const empty = temporalOn(type, '1970-01-01', 0);
-      if (temporalKeyOf(value) === temporalKeyOf(empty)) return value;
+    if (typeof value === 'object' && TEMPORAL in value) {
+      const [type, text] = value[TEMPORAL] as [TemporalType, string];
+      const empty = String(temporalOn(type, '1970-01-01', 0));
+      if (text === empty) return value;
       withShortValues.add(field);
-      return empty;
+      return { [TEMPORAL]: [type, empty] };
     }
     if (typeof value !== 'object' || isDate(value) || isBytes(value)) {
       if (isBytes(value) ? value.length === 0 : Number(value) === 0) return value;
