@@ -33,6 +33,7 @@ it('an event that can be sent again equals the original', () => {
   const data = [
     new Map([[1n, new Set([-0])]]),
     new Date(5),
+    Temporal.PlainDate.from('2030-01-01'),
     new URL('http://a/'),
     /a/g,
     new RangeError('far'),

@@ -98,3 +98,14 @@ it('a timer of 60 days takes 60 days, and an infinite one never fires', () => {
   never.cancel();
   expect(vi.getTimerCount()).toBe(0);
 });
+
+it('the event loop turns, even if fake timers were on before Synod loaded', async () => {
+  vi.useFakeTimers();
+  try {
+    vi.resetModules();
+    const { nextTurn } = await import('../src/platform/node.ts');
+    await new Promise<void>(nextTurn);
+  } finally {
+    vi.useRealTimers();
+  }
+});

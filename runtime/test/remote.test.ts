@@ -122,6 +122,15 @@ describe('snapshots of an actor on another node', () => {
     expect(await last).toEqual({ status: 'active', value: {}, context, omitted: [] });
   });
 
+  it('have the Temporal values of the context', async () => {
+    const { a, b, clock } = await pair();
+    const at = Temporal.ZonedDateTime.from('2030-01-01[Asia/Tokyo]');
+    await b.system.spawn('m', setup({}).createMachine({ context: { at } }));
+    const last: Promise<RemoteSnapshot> = firstValueFrom(a.system.at('b').actor('m').snapshots$);
+    await clock.advance(1);
+    expect((await last).context.at.equals(at)).toBe(true);
+  });
+
   it('have errors without their credentials, and survive a cycle', async () => {
     const { a, b, clock } = await pair();
     const request = { headers: { authorization: 'Bearer 0123456789abcdef' } };

@@ -199,6 +199,12 @@ describe.each(STORES)('on the %s store', (kind) => {
   });
 });
 
+it('empties a Temporal value', async () => {
+  const { t, claims, entity } = await start({ born: Temporal.PlainDate.from('1984-05-06') });
+  await t.settle(claims.erase('1', { fields: ['born'], copies: 'erase' }));
+  expect(Object(await t.settle(contextOf(entity))).born.toJSON()).toBe('1970-01-01');
+});
+
 it('keeps the type of a field, and leaves short values under other names', async () => {
   const person = { name: 'Dee', age: 41, born: new Date(5), isVip: true, tags: new Set(['a']), phone: null };
   const others = { town: 'Dee', cents: 41, same: person, byMail: { [ADDRESS]: 1 } };

@@ -415,8 +415,10 @@ describe('an invalid delay', () => {
     () => value,
     deadline(() => (value instanceof Date ? 'soon' : value) as never),
   ]);
-  const places = (delay: unknown) => [
-    { after: { bad: 'done' } },
+  /** For `raise` and `sendTo`, the functions that give `undefined` or `null` mean no delay. */
+  const mayLack: unknown[] = [invalid[2], invalid[4]];
+  const places = (delay: unknown) => [{ after: { bad: 'done' } }, ...(mayLack.includes(delay) ? [] : actions(delay))];
+  const actions = (delay: unknown) => [
     { entry: raise({ type: 'DUE' }, { delay: 'bad' as never }) },
     { entry: sendTo(({ self }) => self, { type: 'DUE' }, { delay: (delay ?? 'bad') as never }) },
     { entry: enqueueActions(({ enqueue }) => enqueue.raise({ type: 'DUE' }, { delay: (delay ?? 'bad') as never })) },

@@ -37,6 +37,7 @@ const EQUAL: readonly (readonly [what: string, a: unknown, b: unknown])[] = [
   ],
   ['sets', new Set([1, 2]), new Set([2, 1])],
   ['dates of one moment', new Date(7), new Date(7)],
+  ['equal Temporal values', Temporal.Duration.from('P1D'), Temporal.Duration.from({ days: 1 })],
   ['instances of one class', new Point(1), new Point(1)],
   ['bytes', bytes(1, 2), bytes(1, 2)],
   ['maps of Immutable.js', ImmutableMap({ a: 1, b: 2 }), ImmutableMap({ b: 2, a: 1 })],
@@ -50,6 +51,7 @@ const EQUAL: readonly (readonly [what: string, a: unknown, b: unknown])[] = [
 /** Pairs of values that must get different texts. */
 const DIFFERENT: readonly (readonly [what: string, a: unknown, b: unknown])[] = [
   ['lists in another order', [1, 2], [2, 1]],
+  ['other Temporal values', Temporal.Duration.from('P1D'), Temporal.Duration.from('P2D')],
   ['0 and −0', 0, -0],
   ['a number and its text', 1, '1'],
   ['a number and a bigint', 1, 1n],

@@ -65,6 +65,7 @@ describe('a value in a recording', () => {
     ['an Immutable set and list', [ImmutableSet([1, 2]), List(['a'])]],
     ['numbers that JSON does not know', [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, -0]],
     ['a bigint, a date, bytes', { big: 12n, date: new Date(5), bytes: new Uint8Array([0, 255]) }],
+    ['Temporal values', [Temporal.Duration.from('P1D'), Temporal.ZonedDateTime.from('2030-01-01[Asia/Tokyo]')]],
     ['undefined in a list', [1, undefined]],
     ['sequences within maps within sequences', Sequence.from([new Map([['k', Sequence.from([new Map([[1, 2]])])]])])],
   ])('keeps its type: %s', (_, value) => {

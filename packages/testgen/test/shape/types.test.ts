@@ -50,6 +50,17 @@ it('reads back each kind of type, and the type check agrees', async () => {
   expect((await project.edit({}).shape('m.ts')).outcome).toBe('current');
 });
 
+it('records the types of Temporal, and asks about a change between them', async () => {
+  const lib = '/// <reference lib="esnext.temporal" />';
+  const source = (type: string) => lib + machineWith(`at: Temporal.${type}; lengths: Temporal.Duration[]`);
+  const project = new Project({ 'm.ts': source('Instant') });
+  await project.shape('m.ts');
+  expect([project.typeErrorsOf(MODULE), (await project.edit({}).shape('m.ts')).outcome]).toEqual([[], 'current']);
+  expect(project.edit({ 'm.ts': source('PlainDate') }).typeErrorsOf(MODULE)).toEqual(OUTDATED);
+  await project.shape('m.ts');
+  expect(project.read(MODULE)).toMatch(/was Temporal.Instant, and is now Temporal.PlainDate/);
+});
+
 it('writes a type once, however often it is used', async () => {
   const levels = Array.from({ length: 30 }, (_, at) => `type L${at} = { a: L${at + 1}; b: L${at + 1}[] };`);
   const source = (last: string): Source => ['top: L0', '', `${levels.join('\n')} type L30 = { ${last} };`];
