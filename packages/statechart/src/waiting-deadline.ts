@@ -6,7 +6,6 @@
 // of the timer's start and the same random numbers, so only the context can make a difference.
 
 import type { AnyStateMachine, EventObject } from 'xstate';
-import type { DueAt } from './deadline.ts';
 import { unlessThrown } from './errors.ts';
 import { withWallClock } from './host/wall-clock.ts';
 import { replaceProperty } from './replace-property.ts';
@@ -23,7 +22,7 @@ export const UNKNOWN_EVENT = new Proxy(INIT, {
 
 /** The timer of a deadline. `self` is the actor that has started it. */
 interface StartedDeadline {
-  readonly until: DueAt<unknown>;
+  readonly until: (args: unknown, now: number) => number;
   readonly self: { readonly system: unknown };
   /** In milliseconds since 1970. */
   readonly startedAt: number;

@@ -4,7 +4,6 @@ import { SynodError } from '../errors.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { InternalActor } from './internals.ts';
 import { AFTER_TIMER_PREFIX } from './record.ts';
-import type { HostedTimer } from './scheduler.ts';
 
 // XState passes a host only the length of a delay. It raises the event at once if that length is no number, even for
 // an `after`, and the host cannot tell this from a `raise` without a delay.
@@ -31,8 +30,8 @@ interface Scheduler {
   /** Whether the host computes this delay. It leaves the others to XState. */
   computes(machine: AnyStateMachine, delay: unknown): boolean;
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): Timing | undefined;
-  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): HostedTimer;
-  watchStarted(timer: HostedTimer, context: unknown): void;
+  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): Timing;
+  watchStarted(timer: Timing, context: unknown): void;
 }
 
 /** A key of `after`, or the option `delay` of `raise` or `sendTo`, as a number or a function. */
