@@ -380,7 +380,13 @@ const keys: Case[] = [
   {
     name: 'an event that only an eventless transition acts on uses its key',
     hosts: WITH_KEYS,
-    machine: (log) => createMachine({ always: { guard: ({ event }: Any) => event.type === 'PAID' && log.length === 0 && !!log.push('guard'), actions: noting(log, 'mail') } }),
+    machine: (log) =>
+      createMachine({
+        always: {
+          guard: ({ event }: Any) => event.type === 'PAID' && log.length === 0 && !!log.push('guard'),
+          actions: noting(log, 'mail'),
+        },
+      }),
     run: async (subject, log) => [await subject.send(PAID, { key: 'k' }), await subject.send(PAID, { key: 'k' }), log],
     expected: [{ taken: false, guards: [] }, { taken: false, guards: [], repeated: true }, ['guard', 'mail']],
   },

@@ -32,7 +32,9 @@ export function classifyRequest(state: EntityState, request: NumberedRequest, no
   if (mayBeForgotten || at < now - MAX_REQUEST_AGE_MS || sequence < (record?.floor ?? 0)) return 'expired';
   if (record?.undone === sequence) return 'undone';
   // If a later request has had a step, this one was already handled and changed nothing.
-  return record?.applied.some((each) => each > sequence) || sequence < (record?.undone ?? sequence) ? 'overtaken' : 'new';
+  return record?.applied.some((each) => each > sequence) || sequence < (record?.undone ?? sequence)
+    ? 'overtaken'
+    : 'new';
 }
 
 const MAX_PURPOSE_LENGTH = 200;

@@ -18,7 +18,12 @@ export function send({ row, machine }: LoadedEntity, event: Message, origin: Par
     const caller = (request?.operation ?? operation)?.by;
     const by = caller && unpackArgument(caller);
     const resolve = () => answer(withUnsent(storedSnapshotOf(cause.state as EntityState, cause.outcome), row.outbox));
-    const reject = (error: unknown) => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
+    const reject = (error: unknown) => {
+      const tell = () => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
+      // A machine that is being parked rejects its waiting events before the row has its error.
+      if (isSynodError(error, 'ACTOR_PARKED')) void Promise.resolve().then(tell);
+      else tell();
+    };
     const cause: StepCause = {
       request,
       operation,

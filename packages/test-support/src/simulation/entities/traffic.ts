@@ -77,7 +77,9 @@ export class Traffic {
     if (this.#uses('refusals', 0.15)) return callers.sendForbidden(id, key);
     if (!key && this.#uses('conditions', 0.3)) return callers.sendIf(id, random.chance(0.5));
     const isMark = !isTransient(id) && this.#uses('changes in place', 0.2);
-    const task = isMark ? { note: callers.name(), marks: random.pick(['assign', 'action'] as const) } : this.#task(id, 'n', 3);
+    const task = isMark
+      ? { note: callers.name(), marks: random.pick(['assign', 'action'] as const) }
+      : this.#task(id, 'n', 3);
     const send = callers.send(id, task, key !== undefined);
     if (!key || isTransient(id) || !this.#uses('reused keys', 0.3)) return send;
     return async (instance) => {
