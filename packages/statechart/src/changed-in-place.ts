@@ -18,7 +18,7 @@ const objectOf = (field: string | undefined): string =>
   field === undefined ? 'an object of the context' : `the context field "${field}"`;
 
 export const describeChangeInPlace = (action: string, machine: string, field: string): string =>
-  `${subjectOf('action', [action], machine)} changes ${objectOf(field)} in place. That fails the step in a stored machine, an entity and a persisted actor. ${ADVICE}`;
+  `${subjectOf('action', [action], machine)} changes ${objectOf(field)} in place. If the machine is stored, a custom action that does so fails its step. ${ADVICE}`;
 
 export const describeRefusedChange = (actions: readonly string[], machine: string, field?: string): string =>
   `${subjectOf('action', actions, machine)} changes ${objectOf(field)} in place, but only an assignment can change a stored context. ${ADVICE}`;

@@ -4,7 +4,6 @@ import { assert } from '../assert.ts';
 import { setDueTime } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
 import { setHost } from '../place.ts';
-import { unusedMessageError, watchMessages } from '../returned-action.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActionCopies } from './action-copies.ts';
@@ -66,13 +65,14 @@ export class HostedActor implements Interceptor, ActorTree {
     const logger = (...args: unknown[]) => host.log(args);
     const inspect = (event: InspectionEvent) => this.onInspection(event);
     const options = snapshot ? { snapshot, id, logger, inspect } : { input, id, logger, inspect };
+    const first = this.#step as StepTransaction;
     const create = () => createActor(machine, options as never);
-    this.root = this.#watched(machine, create) as unknown as InternalActor;
+    this.root = this.#run(first, machine, create) as unknown as InternalActor;
     // Free the restored snapshots, which XState would otherwise keep for the lifetime of the actors.
     for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
     // The spread with which XState builds the options gives each of them a hidden class of its own. Copies share one.
     for (const actor of this.living) actor.options = Object.assign({}, actor.options);
-    this.#startFailure = this.#step?.failure;
+    this.#startFailure = first.failure;
     this.#step = undefined;
   }
 
@@ -217,7 +217,7 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#step = this.scheduler.transaction = step;
     this.keeper?.beginStep(step);
     try {
-      this.#watched(this.root.logic as AnyStateMachine, () => work(step));
+      this.#run(step, this.root.logic as AnyStateMachine, () => work(step));
       this.scheduler.moveDeadlines(step);
       if (!step.failure) this.#host.endStep?.(this, step);
     } catch (error) {
@@ -334,13 +334,10 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#step?.crash(actor, error));
   }
 
-  /** Runs the machine's functions on the host's clock. The step fails if they drop a message to an entity. */
-  #watched<T>({ id }: AnyStateMachine, work: () => T): T {
+  /** Runs the machine's functions on the host's clock. */
+  #run<T>(step: StepTransaction, machine: AnyStateMachine, work: () => T): T {
     const run = () => withWallClock(this.#host.wallClock, work);
-    const refuse = () => {
-      if (this.#step) this.#step.failure ??= { error: unusedMessageError(`A step of the machine "${id}"`) };
-    };
-    return this.keeper ? watchMessages(run, refuse) : run();
+    return this.keeper ? step.refusingUnusedMessages(machine.id, run) : run();
   }
 
   #hasEffects(actor: InternalActor): boolean {

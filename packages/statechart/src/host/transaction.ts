@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot, AnyTransitionDefinition, EventObject, Snapshot } from 'xstate';
+import { unusedMessageError, watchMessages } from '../returned-action.ts';
 import type { ActionCopies } from './action-copies.ts';
 import { isHostedPromise } from './contained-logic.ts';
 import { hasEffects, type InternalActor, originalMethodsOf, RUNNING } from './internals.ts';
@@ -151,6 +152,13 @@ export class StepTransaction {
       if (error) this.failure = { error };
     }
     this.#unchecked = undefined;
+  }
+
+  /** Runs `work`. The step fails if that makes a `sendToEntity` and never uses it. */
+  refusingUnusedMessages<T>(machineId: string, work: () => T): T {
+    return watchMessages(work, () => {
+      this.failure ??= { error: unusedMessageError(`A step of the machine "${machineId}"`) };
+    });
   }
 
   /** Ends an actor with an error. */
