@@ -4,6 +4,7 @@ import {
   checkShape,
   type DeferredEffect,
   type DroppedFields,
+  describeStoredNaN,
   fromRow,
   HostedActor,
   type HostedTimer,
@@ -43,6 +44,8 @@ export interface EffectListener {
 export interface ActionFailure {
   readonly error: unknown;
   readonly skipped: readonly Run[];
+  /** Whether the step has changed an actor or a timer, or has emitted an event. */
+  readonly hasChangedMachine: boolean;
 }
 
 type Origin = { readonly input: unknown } | { readonly row: StoredRow };
@@ -72,6 +75,7 @@ export class Draft implements ActorHost {
   readonly #claimed = new Set<InternalActor>();
   #isRestoring = false;
   #isClosed = false;
+  #hasChangedMachine = false;
   readonly #settings: Settings;
   readonly #now: number;
   /** Dropped by `start`, because it holds the loaded row. */
@@ -146,7 +150,8 @@ export class Draft implements ActorHost {
   take(step: StepTransaction): void {
     this.#add(step);
     this.#event = step.triggers[0]?.event;
-    this.hasChanged ||= step.hasChanged || step.effects.length + step.emitted.length > 0;
+    this.#hasChangedMachine = step.hasChanged || step.emitted.length > 0;
+    this.hasChanged ||= this.#hasChangedMachine || step.effects.length > 0;
   }
 
   /** Whether a promise waits for its first call. */
@@ -164,7 +169,9 @@ export class Draft implements ActorHost {
   /** @throws SynodError `NOT_SERIALISABLE`. */
   toChange(): StoredChange {
     const { name, live, work } = this;
-    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings);
+    const onNaN = (place: string) =>
+      this.warn('VALUE_NOT_A_NUMBER', describeStoredNaN(this.#settings.machine.id, place), { once: true });
+    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings, { onNaN });
     const snapshot = toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
     const waiting = [...this.timers, ...[...work.runs.values()].filter(({ error }) => !error)];
     const dueAt = waiting.reduce((first, each) => Math.min(first, each.dueAt), Infinity);
@@ -205,8 +212,8 @@ export class Draft implements ActorHost {
       step.checkActions();
     });
     this.#sent = undefined;
-    if (failure)
-      return { ...failure, skipped: [...this.#uncalled].flatMap((actor) => this.work.runs.get(actor) ?? []) };
+    const skipped = [...this.#uncalled].flatMap((actor) => this.work.runs.get(actor) ?? []);
+    if (failure) return { ...failure, skipped, hasChangedMachine: this.#hasChangedMachine };
     for (const send of sent) send();
     return undefined;
   }

@@ -45,14 +45,14 @@ const REFUSED_ACTION = ['CONTEXT_MUTATED', 'ACTION_RETURNED'];
 export const actionFailedError = (name: string, cause: unknown): SynodError =>
   new SynodError(
     isSynodError(cause) && REFUSED_ACTION.includes(cause.code) ? cause.code : 'ACTION_FAILED',
-    `The step of "${name}" is stored, but an action has failed, so its later effects have not started: ${describeError(cause)}`,
+    `The step of "${name}" is stored, but an action has failed: ${describeError(cause)}`,
     { definite: false, cause },
   );
 
 export const failedKeyError = (name: string, code: string): SynodError =>
   new SynodError(
     code,
-    `"${name}" has already taken the event with this key, but an action of that step has failed. Repeating the call does not run it again; check the row.`,
+    `"${name}" has already taken the event with this key, but an action of that step has failed. Repeating the call does not run it again; check the row, and call retry.`,
     { definite: false },
   );
 

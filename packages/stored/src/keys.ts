@@ -9,6 +9,7 @@ import {
   KEY_ENTRY_LENGTH,
   type KeysRecord,
   readKeys,
+  removeKey,
 } from '@synod/statechart/internal/host';
 import { keysFullError } from './errors.ts';
 
@@ -53,6 +54,21 @@ export class Keys {
   fail(key: string, code: string): void {
     const use = findKey(this.#keys, key);
     if (use) this.#keys.keyNotes[hashOfKey(key)] = [use.outcome, code];
+  }
+
+  /** Lets the repeats of failed calls succeed. Returns whether there were any. */
+  clearFailures(): boolean {
+    const { keyNotes } = this.#keys;
+    const failed = Object.entries(keyNotes).filter(([, [, failure]]) => failure);
+    for (const [hash, [outcome]] of failed) {
+      if (outcome.taken) delete keyNotes[hash];
+      else keyNotes[hash] = [outcome];
+    }
+    return failed.length > 0;
+  }
+
+  remove(key: string): void {
+    removeKey(this.#keys, key);
   }
 
   /** @throws SynodError `STORED_KEYS_FULL`. */

@@ -132,8 +132,10 @@ function refusing<T>(draft: Draft, what: string, work: () => T): T {
 /** Lets the promises that a failed action has kept from starting wait for `retry`. */
 function stepOfAmendments(input: StepInput, draft: Draft): Step {
   const { keys, runs } = draft.work;
-  for (const { key, code, error: cause, skipped } of input.amendments) {
-    if (key !== undefined) keys.fail(key, code);
+  for (const { key, code, error: cause, skipped, hasChangedMachine } of input.amendments) {
+    // If only the failed actions were to have an effect, the app may repeat its call, as for an entity.
+    if (key !== undefined && hasChangedMachine) keys.fail(key, code);
+    else if (key !== undefined) keys.remove(key);
     for (const [actor, run] of runs)
       if (!run.result && skipped.some(({ id, calls }) => id === run.id && calls === run.calls))
         runs.set(actor, { ...run, error: noteFailure(draft, `An action before the promise "${actor.id}"`, cause) });
@@ -257,7 +259,7 @@ function noteFailure(draft: Draft, subject: string, cause: unknown): string {
 
 function clearFailures(draft: Draft, discardResults: boolean, now: number): void {
   const { work } = draft;
-  draft.hasChanged ||= work.error !== null;
+  if (work.keys.clearFailures() || work.error !== null) draft.hasChanged = true;
   work.failedTimers = [];
   for (const [actor, { error, result }] of work.runs)
     if (error) work.runs.set(actor, { ...newRun(now), result: discardResults ? undefined : result });

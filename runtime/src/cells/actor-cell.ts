@@ -330,13 +330,13 @@ export abstract class ActorCell extends Cell implements ActorHost {
   }
 
   /**
-   * Whether a restart after this failed step would repeat an action or a failed call, or start an effect that comes
-   * after the failure. The event of an `entry` does not come again. Ask before the undo.
+   * Whether a restart after this failed step would repeat an action or a failed call, or go on as if no action had
+   * failed. The event of an `entry` does not come again. Ask before the undo.
    */
   protected wouldRepeat(step: StepTransaction, undone: StepTransaction | undefined, { entry }: StepCause): boolean {
     // An actor that is not stored begins anew, so its promises are new ones.
     if (this.defersEffects && (step.hasRejection || undone?.hasRejection)) return true;
-    return step.hasStarted ? step.hasSkipped : step.hasRunAction && !entry;
+    return step.hasStarted ? step.isCutShort : step.hasRunAction && !entry;
   }
 
   /** Restarts tracing after a refusal. If the trace has parts of an undone step, the current state is recorded. */

@@ -173,6 +173,7 @@ export class HostingCell extends ActorCell {
     // Keep a step once one of its promises has started: it may have had external effects, such as a payment.
     const undone = before && !step.hasStarted ? before.step : undefined;
     const wouldRepeat = this.wouldRepeat(step, undone, cause);
+    if (before && !undone && wouldRepeat) cause.spawn?.reject(error);
     if (before && !undone) this.#keep(before, cause);
     else before?.release(false);
     if (this.live !== live) return this.#interrupted(step, cause);

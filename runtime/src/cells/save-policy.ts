@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import type { EncoderOptions } from '@synod/statechart/internal/host';
+import { describeStoredNaN, type EncoderOptions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { CellHost } from '../host.ts';
 
@@ -92,9 +92,7 @@ export class SavePolicy {
 
   #warnOfNaN(host: CellHost, place: string): void {
     const code = 'VALUE_NOT_A_NUMBER';
-    if (!this.#isFirstWarning(code, place)) return;
-    const text = `A step of the machine "${this.#machineId}" stores NaN or an invalid date in ${place.slice(0, 200)}. If it has computed with a field that stored actors lack, add that field in "context" of a migration.`;
-    host.warn(code, text);
+    if (this.#isFirstWarning(code, place)) host.warn(code, describeStoredNaN(this.#machineId, place));
   }
 
   #isFirstWarning(code: string, place: string): boolean {

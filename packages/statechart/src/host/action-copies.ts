@@ -5,11 +5,12 @@ import { objectsIn } from './copy-data.ts';
 import { DataCopies } from './data-copies.ts';
 import type { Fields } from './storable.ts';
 import { addItems } from './traits.ts';
-import { replaceWithin, type WatchedObject } from './watched-object.ts';
+import { type Contents, replaceWithin } from './watched-object.ts';
 
 // A custom action runs after its step is stored, so it must not change the context. It gets a copy, which is made at
 // its place in the step. In `[mail, assign(…), log]`, `mail` therefore sees the context before the assignment, even if
-// that changes a list in place. Once the actions have run, one comparison shows whether they have changed a copy.
+// that changes a list in place. Once the actions have run, one comparison shows whether they have changed a copy,
+// or the context itself, as the closure in `enqueueActions(({ context, enqueue }) => enqueue(() => context.n++))` can.
 
 /** A custom action, with the copies of its arguments. */
 export interface PlacedAction {
@@ -21,12 +22,27 @@ export interface PlacedAction {
   readonly params: unknown;
 }
 
+/** An object that has changed in place, with what it held before. */
+export interface ObjectChange {
+  readonly object: object;
+  readonly contents: Contents;
+}
+
+/** The machine's own contexts. */
+export interface OwnContexts {
+  has(object: object): boolean;
+  /** Notes what the present contexts and these earlier ones hold. */
+  watch(earlier: Iterable<object>): void;
+  /** The first change since then. */
+  firstChange(): ObjectChange | undefined;
+}
+
 const namesOf = (actions: readonly PlacedAction[]): string[] => [
   ...new Set(actions.map(({ machine, exec, type }) => nameOfAction(machine, exec, type))),
 ];
 
-/** The field of `context` that is a changed copy or holds it, or that differs if the context itself has changed. */
-function fieldOf(context: Fields, { object, contents }: WatchedObject): string | undefined {
+/** The field of `context` that is a changed object or holds it, or that differs if the context itself has changed. */
+function fieldOf(context: Fields, { object, contents }: ObjectChange): string | undefined {
   if (object !== context) return Object.keys(context).find((key) => objectsIn(context[key]).has(object));
   const before = addItems(new Map<string, unknown>(), contents);
   const differs = (key: string) => before.has(key) !== key in context || !Object.is(before.get(key), context[key]);
@@ -36,7 +52,9 @@ function fieldOf(context: Fields, { object, contents }: WatchedObject): string |
 /** The copies on which the custom actions of one step work. */
 export class ActionCopies {
   readonly data = new DataCopies();
-  readonly #isOwn: (object: object) => boolean;
+  readonly #own: OwnContexts;
+  /** The machine's own context, by each of its copies. */
+  readonly #contexts = new Map<object, object>();
   readonly #ran: PlacedAction[] = [];
   readonly #async: PlacedAction[] = [];
   #running = 0;
@@ -45,25 +63,27 @@ export class ActionCopies {
   readonly #events = new Map<object, unknown>();
   #originals: Map<object, object> | undefined;
 
-  constructor(isOwn: (object: object) => boolean) {
-    this.#isOwn = isOwn;
+  constructor(own: OwnContexts) {
+    this.#own = own;
   }
 
   /** Call it when XState would run the action. */
   place(action: PlacedAction): PlacedAction {
     const { data } = this;
-    return {
-      ...action,
-      context: data.of(action.context),
-      event: data.within(action.event),
-      params: data.within(action.params),
-    };
+    const context = data.of(action.context);
+    this.#contexts.set(context, action.context);
+    return { ...action, context, event: data.within(action.event), params: data.within(action.params) };
+  }
+
+  /** Call it before the first action that the next `refusal` is to judge. */
+  watchContexts(): void {
+    this.#own.watch(this.#contexts.values());
   }
 
   /** Call it just before the action runs. Returns its event. */
   begin(action: PlacedAction): EventObject {
     this.#ran.push(action);
-    return replaceWithin(action.event, (part) => (this.#isOwn(part) ? this.data.of(part) : undefined), this.#events);
+    return replaceWithin(action.event, (part) => (this.#own.has(part) ? this.data.of(part) : undefined), this.#events);
   }
 
   /** Returns an event that an action has sent, with the machine's own objects in place of their copies. */
@@ -72,9 +92,10 @@ export class ActionCopies {
     return replaceWithin(event, (part) => this.#originals?.get(part));
   }
 
-  /** The error for the step, if the actions so far have changed a copy. */
+  /** The error for the step, if the actions so far have changed a context or its copy. */
   refusal(): SynodError | undefined {
-    const text = this.#describeChange(this.#ran, describeRefusedChange);
+    const change = this.data.firstChanged() ?? this.#own.firstChange();
+    const text = change && this.#describe(change, this.#ran, describeRefusedChange);
     this.#isRefused = text !== undefined;
     return text === undefined ? undefined : new SynodError('CONTEXT_MUTATED', text);
   }
@@ -84,22 +105,18 @@ export class ActionCopies {
     this.#async.push(action);
     this.#running++;
     return result.finally(() => {
-      const text = --this.#running === 0 && !this.#isRefused && this.#describeChange(this.#async, describeLateChange);
-      if (text) report(text);
+      const change = --this.#running === 0 && !this.#isRefused && this.data.firstChanged();
+      if (change) report(this.#describe(change, this.#async, describeLateChange));
     });
   }
 
-  #describeChange(actions: readonly PlacedAction[], describe: typeof describeLateChange): string | undefined {
-    const changed = this.data.firstChanged();
-    if (!changed) return undefined;
-    let found: { readonly action: PlacedAction; readonly field?: string } = { action: actions[0] as PlacedAction };
-    for (const action of new Map(actions.map((each) => [each.context, each])).values()) {
-      const field = fieldOf(action.context as Fields, changed);
-      if (field === undefined) continue;
-      found = { action, field };
-      break;
+  #describe(change: ObjectChange, actions: readonly PlacedAction[], describe: typeof describeLateChange): string {
+    const text = ({ machine }: PlacedAction, field?: string) =>
+      describe(namesOf(actions.filter((each) => each.machine === machine)), machine.id, field);
+    for (const [copy, action] of new Map(actions.map((each) => [each.context, each]))) {
+      const field = fieldOf(copy as Fields, change) ?? fieldOf(this.#contexts.get(copy) as Fields, change);
+      if (field !== undefined) return text(action, field);
     }
-    const { machine } = found.action;
-    return describe(namesOf(actions.filter((each) => each.machine === machine)), machine.id, found.field);
+    return text(actions[0] as PlacedAction);
   }
 }

@@ -5,7 +5,7 @@ import { unlessThrown } from '../errors.ts';
 import { unusedMessageError, watchMessages } from '../returned-action.ts';
 import { catchRejection } from '../returned-promise.ts';
 import { fromCallback, fromPromise } from '../xstate.ts';
-import { copyData } from './copy-data.ts';
+import { copyData, objectsIn } from './copy-data.ts';
 import { DataCopies } from './data-copies.ts';
 import type { InternalActor } from './internals.ts';
 import { isObject } from './watched-object.ts';
@@ -57,7 +57,13 @@ export function containedLogic(logic: AnyActorLogic, of: ContainerOf): AnyActorL
   return result;
 }
 
-/** Calls the app's function. It fails if it makes a `sendToEntity`, and a change of its input is reported. */
+/** Whether a change of an actor's input could have been meant for its parent's context. */
+function sharesWithContext({ _snapshot, _parent, options }: InternalActor): boolean {
+  const input: unknown = Object(_snapshot).input ?? options.input;
+  return !objectsIn(input).isDisjointFrom(objectsIn(Object(_parent?._snapshot).context));
+}
+
+/** Calls the app's function. It fails if it makes a `sendToEntity`, and a change of its input may be reported. */
 function checkedCall(actor: InternalActor, call: PromiseStart['create'], args: object, container: Container) {
   const name = typeof actor.src === 'string' ? actor.src : actor.id;
   const machine: string = Object(actor._parent?.logic).id;
@@ -74,7 +80,7 @@ function checkedCall(actor: InternalActor, call: PromiseStart['create'], args: o
   const reportsChange = () => {
     copies.outdate();
     const hasChanged = copies.of(input) !== before;
-    if (hasChanged) container.onLateChange(describeChangedInput(name, machine));
+    if (hasChanged && sharesWithContext(actor)) container.onLateChange(describeChangedInput(name, machine));
     return hasChanged;
   };
   if (isObject(input) && !reportsChange()) called.then(reportsChange, reportsChange);

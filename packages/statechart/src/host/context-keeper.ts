@@ -1,7 +1,7 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
-import { ActionCopies } from './action-copies.ts';
+import { ActionCopies, type ObjectChange, type OwnContexts } from './action-copies.ts';
 import { ContextImage } from './context-image.ts';
 import { numbersIn, replacedByNaN } from './fit-numbers.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
@@ -29,7 +29,7 @@ function lostNumberError({ id, logic }: InternalActor, path: string): SynodError
  * Keeps the contexts of a stored machine and its children equal to what is stored. They share no object with anything
  * outside, and what an `assign` changes in place is part of its step.
  */
-export class ContextKeeper {
+export class ContextKeeper implements OwnContexts {
   readonly #tree: Tree;
   readonly #isShortLived: boolean;
   #objects: OwnObjects | undefined;
@@ -66,7 +66,7 @@ export class ContextKeeper {
 
   /** The copies for the custom actions of the current step. */
   get copies(): ActionCopies {
-    this.#copies ??= new ActionCopies((object) => !!this.#objects?.has(object));
+    this.#copies ??= new ActionCopies(this);
     return this.#copies;
   }
 
@@ -100,6 +100,21 @@ export class ContextKeeper {
     }
     this.#isChecked = true;
     this.#step = this.#event = this.#seen = this.#earlier = this.#copies = undefined;
+  }
+
+  has(object: object): boolean {
+    return this.#own.has(object);
+  }
+
+  watch(earlier: Iterable<object>): void {
+    for (const context of earlier) this.#noteContext(context);
+    for (const context of this.#contexts().concat(this.#seen ?? [])) this.#own.watch(context);
+  }
+
+  firstChange(): ObjectChange | undefined {
+    this.#findChanges(this.#step as StepTransaction);
+    const [watched, contents] = this.#earlier?.entries().next().value ?? [];
+    return watched && contents && { object: watched.object, contents };
   }
 
   /** Names an event that nothing else has. Once an object of it is copied, the event refers to that copy too. */
@@ -175,7 +190,7 @@ export class ContextKeeper {
     step.isDirty = true;
     step.onUndo(() => this.#own.revert(watched, before));
     this.#earlier ??= new Map();
-    this.#earlier.set(watched, before);
+    if (!this.#earlier.has(watched)) this.#earlier.set(watched, before);
   };
 
   #checkNumbers(step: StepTransaction): void {

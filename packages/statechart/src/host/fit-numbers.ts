@@ -37,6 +37,10 @@ export const replacedByNaN = (before: Numbers, after: Numbers): string | undefin
 
 const countOf = (numbers: Numbers): number => [...numbers.values()].filter((each) => !Number.isNaN(each)).length;
 
+/** `place` is a path in the stored record. */
+export const describeStoredNaN = (machine: string, place: string): string =>
+  `A step of the machine "${machine}" stores NaN or an invalid date in ${place.slice(0, 200)}. If it has computed with a field that stored actors lack, add that field in "context" of a migration.`;
+
 export const describeNaN = (path: string): string =>
   `"context" of a migration gives NaN for ${path}; check the fields that it reads`;
 

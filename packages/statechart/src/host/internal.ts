@@ -18,6 +18,7 @@ export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { dropFinishedChildren } from './finished-children.ts';
 export { CONTEXT_MISFIT, isLacking, withDefaultsOf } from './fit-context.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
+export { describeStoredNaN } from './fit-numbers.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
@@ -48,6 +49,7 @@ export {
   KEY_ENTRY_LENGTH,
   type KeysRecord,
   readKeys,
+  removeKey,
   withoutFingerprints,
 } from './key-hashes.ts';
 export type { MatchesShape } from './matches-shape.ts';

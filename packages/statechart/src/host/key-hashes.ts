@@ -52,16 +52,27 @@ export function addKey({ keyHashes, keyNotes }: HashedKeys, key: string, time: n
   if (failure || !outcome.taken) keyNotes[hash] = failure ? [outcome, failure] : [outcome];
 }
 
-export function findKey({ keyHashes, keyNotes }: HashedKeys, key: string): KeyUse | undefined {
-  const hash = hashOfKey(key);
-  for (const entries of Object.values(keyHashes))
-    for (let at = entries.indexOf(hash); at >= 0; at = entries.indexOf(hash, at + 1)) {
-      if (at % KEY_ENTRY_LENGTH !== 0) continue;
-      const fingerprint = entries.slice(at + HASH_LENGTH, at + KEY_ENTRY_LENGTH);
-      const [outcome, failure] = keyNotes[hash] ?? [{ taken: true }];
-      return { fingerprint: fingerprint === NO_FINGERPRINT ? undefined : fingerprint, outcome, failure };
-    }
+function findEntry({ keyHashes }: HashedKeys, hash: string): { hour: number; entries: string; at: number } | undefined {
+  for (const [hour, entries] of Object.entries(keyHashes))
+    for (let at = entries.indexOf(hash); at >= 0; at = entries.indexOf(hash, at + 1))
+      if (at % KEY_ENTRY_LENGTH === 0) return { hour: Number(hour), entries, at };
   return undefined;
+}
+
+export function findKey(keys: HashedKeys, key: string): KeyUse | undefined {
+  const hash = hashOfKey(key);
+  const { entries, at = 0 } = findEntry(keys, hash) ?? {};
+  if (!entries) return undefined;
+  const fingerprint = entries.slice(at + HASH_LENGTH, at + KEY_ENTRY_LENGTH);
+  const [outcome, failure] = keys.keyNotes[hash] ?? [{ taken: true }];
+  return { fingerprint: fingerprint === NO_FINGERPRINT ? undefined : fingerprint, outcome, failure };
+}
+
+export function removeKey(keys: HashedKeys, key: string): void {
+  const hash = hashOfKey(key);
+  const { hour = 0, entries, at = 0 } = findEntry(keys, hash) ?? {};
+  if (entries) keys.keyHashes[hour] = entries.slice(0, at) + entries.slice(at + KEY_ENTRY_LENGTH);
+  delete keys.keyNotes[hash];
 }
 
 /** Returns a copy of the keys of a row in any format. A key of unknown age counts as used `now`. */

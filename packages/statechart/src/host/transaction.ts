@@ -58,8 +58,8 @@ export class StepTransaction {
   hasActed = false;
   /** Whether a custom action has run. */
   hasRunAction = false;
-  /** Whether the failure has kept a deferred effect from running. */
-  hasSkipped = false;
+  /** Whether a deferred action has failed, or a failure has kept a deferred effect from running. */
+  isCutShort = false;
   /** Whether a deferred promise, callback or observable has started. */
   hasStarted = false;
   /** Whether an eventless transition was taken. It sees the step's event, even if that is not taken. */
@@ -122,13 +122,16 @@ export class StepTransaction {
   runEffect({ actor, kind, run, copies }: DeferredEffect, isFinal = false): void {
     // A step that has started a promise can no longer be undone.
     if (kind === 'start' && !this.hasStarted) this.checkActions();
-    this.hasSkipped = !!this.failure;
+    this.isCutShort ||= !!this.failure;
     if (this.failure) return;
     const owner = kind === 'start' ? actor._parent : actor;
     if (kind !== 'other' && this.crashed.includes(owner as InternalActor)) return;
     this.hasActed = true;
     this.hasRunAction ||= kind === 'action';
-    if (copies) this.#unchecked = (this.#unchecked ?? new Set()).add(copies);
+    if (copies && !this.#unchecked?.has(copies)) {
+      copies.watchContexts();
+      this.#unchecked = (this.#unchecked ?? new Set()).add(copies);
+    }
     if (kind !== 'other') this.touch(actor);
     try {
       run();
@@ -143,13 +146,16 @@ export class StepTransaction {
       this.crashed.push(actor);
       this.crash(actor, error);
     }
+    this.isCutShort ||= kind === 'action' && (!!this.failure || this.crashed.length > 0);
   }
 
   /** Fails the step if the custom actions that have run have changed their context. */
   checkActions(): void {
     for (const copies of this.#unchecked ?? []) {
       const error = !this.failure && copies.refusal();
-      if (error) this.failure = { error };
+      if (!error) continue;
+      this.failure = { error };
+      this.isCutShort = true;
     }
     this.#unchecked = undefined;
   }

@@ -34,6 +34,8 @@ const WITH_KEYS: Host[] = ['row', 'entity'];
 const resultOf = (call: Promise<unknown>) =>
   call.catch((error) => `fails: ${error.cause?.code ?? error.cause?.message ?? error.code}`);
 
+const later = () => new Promise(setImmediate);
+
 const forbid = () => {
   throw new Error('forbidden');
 };
@@ -106,7 +108,35 @@ const errors: Case[] = [
       return [await send(), await send(), log];
     },
     expected: ['EVENT_REFUSED', 'EVENT_REFUSED', ['mail', 'mail']],
-    except: { row: ['ACTION_FAILED', 'ACTION_FAILED', ['mail']] },
+    except: { row: ['ACTION_FAILED', 'ACTION_FAILED', ['mail', 'mail']] },
+  },
+  {
+    name: 'an action throws after an assign: a repeat of its key counts once, and fails until retry',
+    hosts: WITH_KEYS,
+    machine: () => reacting({ cents: 0 }, [assign({ cents: ({ context }: Any) => context.cents + 1 }), forbid]),
+    async run(subject) {
+      const send = () => resultOf(subject.send(GO, { key: 'k' }));
+      return [await send(), await send(), await subject.retry().then(send), (await subject.read()).context];
+    },
+    expected: ['fails: forbidden', 'fails: forbidden', 'fails: forbidden', { cents: 0 }],
+    except: { row: ['fails: forbidden', 'fails: ACTION_FAILED', { taken: true, repeated: true }, { cents: 1 }] },
+  },
+  {
+    name: "the first action of a child throws after XState has started the child's promise: that is called once",
+    hosts: ['row', 'entity', 'persisted'],
+    machine(log) {
+      const invoke = charging(log, () => later());
+      const child = createMachine({ initial: 'paying', states: { paying: { entry: forbid, invoke }, paid: {} } });
+      return order({ on: { GO: 'paying' } }, { src: child });
+    },
+    async run(subject, log) {
+      const result = await resultOf(subject.send(GO));
+      await later();
+      await subject.advance(DAY);
+      return [result, log, !!(await subject.failure())];
+    },
+    expected: ['fails: forbidden', ['charge'], true],
+    except: { row: ['fails: forbidden', ['charge'], false] },
   },
   {
     name: 'the action of a timer throws: the mail before it goes out once',
@@ -181,9 +211,39 @@ const changes: [kind: string, before: () => unknown, change: (args: Any) => unkn
 ];
 
 const push = ({ context }: Any) => void context.notes.push('ann');
-const later = () => new Promise(setImmediate);
 
 const contexts: Case[] = [
+  ...[push, ({ context }: Any) => context.count++].map(
+    (change, at): Case => ({
+      name: `an enqueued action changes ${at === 0 ? 'a list' : 'a field'} through its closure: the call fails`,
+      machine: () =>
+        reacting(
+          () => ({ notes: [], count: 0 }),
+          [assign({ count: 0 }), enqueueActions((args: Any) => args.enqueue(() => change(args)))],
+        ),
+      hosts: ['row', 'entity', 'persisted'],
+      async run(subject, log) {
+        const result = await subject.send(GO).catch(({ message }) => /field "(\w+)" in place/.exec(message)?.[1]);
+        return [result, await sendAndRead(subject, log, { type: 'OTHER' })];
+      },
+      expected: [
+        at === 0 ? 'notes' : 'count',
+        { result: { taken: false, guards: [] }, context: { notes: [], count: 0 }, log: [] },
+      ],
+    }),
+  ),
+  {
+    name: 'a promise may change an input that shares nothing with the context',
+    machine(log) {
+      const invoke = {
+        ...charging(log, async ({ input }) => input.sort()),
+        input: ({ context }: Any) => [2, context.n],
+      };
+      return order({ on: { GO: 'paying' } }, invoke, { n: 1 });
+    },
+    run: async (subject) => [await subject.send(GO), (await subject.read()).value, subject.codes],
+    expected: [TAKEN, 'paid', []],
+  },
   ...changes.flatMap(([kind, before, change, after]): Case[] => [
     {
       name: `an action changes ${kind} in place: the call fails`,
@@ -432,6 +492,13 @@ const lostNumbers: [kind: string, before: () => unknown, actions: unknown][] = [
 ];
 
 const mistakes: Case[] = [
+  {
+    name: 'NaN in a new field is reported once',
+    hosts: ['row', 'entity', 'persisted'],
+    machine: () => reacting({}, assign({ cents: ({ context }: Any) => context.cents + 1 })),
+    run: async (subject) => [await subject.send(GO), await subject.send(GO), subject.codes],
+    expected: [TAKEN, TAKEN, ['VALUE_NOT_A_NUMBER']],
+  },
   ...lostNumbers.map(
     ([kind, before, actions]): Case => ({
       name: `a step turns ${kind} into NaN: it fails`,

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { createMachine, fromPromise } from 'xstate';
 import { CASES } from './cases.ts';
 import { HOSTS, type Host } from './hosts.ts';
 
@@ -13,3 +14,13 @@ describe.each(Object.entries(CASES))('%s', (_, cases) => {
     expect(await each.run(subject, log)).toEqual(each.except?.[host] ?? each.expected);
   });
 });
+
+it.each(Object.keys(HOSTS) as Host[])(
+  '%s: the creator learns that an action after the first promise has thrown',
+  async (host) => {
+    const charge = vi.fn(() => new Promise(setImmediate));
+    const machine = createMachine({ entry: () => JSON.parse('{'), invoke: { src: fromPromise(charge) } });
+    await expect(HOSTS[host](machine)).rejects.toThrow('JSON');
+    expect(charge).toHaveBeenCalledOnce();
+  },
+);
