@@ -86,7 +86,7 @@ it('each row in trouble begins with the call and its error, in view at 1280 × 7
   for (const [figure, row] of [
     [/^1 retrying/, /^bank failed once: the bank answered 503; a timer in \d/],
     [/^1 failed/, /^bank failed: the bank answered 503; RETRY$/],
-    [/^1 parked oldest/, /^parked: bank failed \d+ times: the bank answered 503$/],
+    [/^1 parked oldest/, /^parked: bank failed once: the bank answered 503$/],
   ] as const) {
     await click(figure);
     await text('.entity-waiting').toMatch(row);

@@ -68,7 +68,10 @@ it('groups errors that differ in ids and numbers, hides their secrets, and logs 
   expect((await ask('search', rightGuess)).result).toEqual([]);
   expect((await ask('parked', rightGuess)).result).toEqual({ total: 0, ids: [], withResults: 0 });
 
-  expect(await ask('resume', { ids: ['bob', 'nobody'] })).toMatchObject([{ id: 'nobody' }]);
+  expect(await ask('resume', { ids: ['bob', 'nobody'] })).toMatchObject([
+    { id: 'bob', error: 'bob owes 3 for ch_77' },
+    { id: 'nobody' },
+  ]);
   expect(test.logs.find(({ code }) => code === 'ENTITY_OPERATED')?.text).toContain('"bob"');
 });
 

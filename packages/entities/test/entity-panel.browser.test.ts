@@ -70,7 +70,7 @@ it('an operator reads a history, follows a message to a parked entity, and resum
   await shows('.entity-why', `RESERVE waits for stock/tea, which is parked in counting: ${MARKUP}.`);
 
   await click('stock/tea');
-  await shows('.entity-why', 'count failed 11 times.');
+  await shows('.entity-why', 'count failed once.');
   await click('× 11');
   await texts(ROWS).toHaveLength(13);
   isDown = false;

@@ -124,13 +124,12 @@ describe.each(['local', 'remote'])('a %s entity', (place) => {
     expect((await test.settle(mail.getSnapshot()))?.context.notes).toEqual(['sent']);
   });
 
-  it('is parked after repeated failures without affecting others, and can be listed and resumed', async () => {
+  it('is parked after a failed call without affecting others, and can be listed and resumed', async () => {
     const charge = vi.fn<() => Promise<void>>().mockRejectedValue(new Error('bank is down'));
     const { test, orders, order, fails } = await start(
       orderMachine.provide({ actors: { charge: fromPromise(charge) } }),
     );
     await test.settle(order.send({ type: 'PAY' }));
-    await fails(order.send({ type: 'SHIP' }), 'ACTOR_CRASHED');
     await fails(
       order.waitFor((snapshot) => snapshot.matches('paid')),
       'ENTITY_PARKED',

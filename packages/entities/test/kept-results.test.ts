@@ -109,14 +109,6 @@ describe.each(['assignment', 'action'] as const)('after a bug in an %s', (bug) =
     expect(charge).toHaveBeenCalledOnce();
   });
 
-  it('a list of retrying entities says that the call has its result', async () => {
-    await park(orderOf(counter(), bug));
-    await test.settle(orders.get('1').resume());
-    await test.clock.advance(1_000);
-    const { value } = await test.settle(orders.list({ trouble: 'retrying' })[Symbol.asyncIterator]().next());
-    expect(value).toMatchObject({ id: '1', retrying: [{ id: 'charge', hasResult: true }] });
-  });
-
   it('an error outlasts its process and a vain resume, and is not migrated', async () => {
     const charge = vi.fn(() => Promise.reject(Object.assign(new RangeError('declined'), { code: 51 })));
     await park(orderOf(charge, bug));
@@ -128,14 +120,6 @@ describe.each(['assignment', 'action'] as const)('after a bug in an %s', (bug) =
     expect(snapshot).toMatchObject({ value: 'failed', context: { charge: { message: 'declined', code: 51 } } });
     expect(snapshot?.context.charge).toBeInstanceOf(RangeError);
     expect(charge).not.toHaveBeenCalled();
-  });
-
-  it('an output outlasts a crash before the entity is parked', async () => {
-    const charge = counter();
-    await create(orderOf(charge, bug));
-    await test.clock.advance(20);
-    await deploy(orderOf(charge));
-    expect([(await read())?.value, charge.mock.calls.length]).toEqual(['done', 1]);
   });
 
   it('the output of a promise in a child machine is kept', async () => {
@@ -153,6 +137,24 @@ describe.each(['assignment', 'action'] as const)('after a bug in an %s', (bug) =
   });
 });
 
+describe('while an entity restarts after a bug in an assignment', () => {
+  it('a list of retrying entities says that the call has its result', async () => {
+    await park(orderOf(counter(), 'assignment'));
+    await test.settle(orders.get('1').resume());
+    await test.clock.advance(1_000);
+    const { value } = await test.settle(orders.list({ trouble: 'retrying' })[Symbol.asyncIterator]().next());
+    expect(value).toMatchObject({ id: '1', retrying: [{ id: 'charge', hasResult: true }] });
+  });
+
+  it('an output outlasts a crash before the entity is parked', async () => {
+    const charge = counter();
+    await create(orderOf(charge, 'assignment'));
+    await test.clock.advance(20);
+    await deploy(orderOf(charge));
+    expect([(await read())?.value, charge.mock.calls.length]).toEqual(['done', 1]);
+  });
+});
+
 it('an error is stored in the write that parks its entity', async () => {
   await create(orderOf(() => test.sleep(10).then(() => Promise.reject(new Error('no'))), 'assignment'));
   const table = test.tables.get('order') as Required<EntityTable>;
@@ -164,7 +166,7 @@ it('an error is stored in the write that parks its entity', async () => {
   expect(hasResult).toEqual(writes.map(({ status }) => status === 'parked'));
 });
 
-it('a promise without onError is called again', async () => {
+it('a promise without onError is called again after resume', async () => {
   const charge = vi.fn<Work>(() => Promise.reject(new Error('down')));
   const machine = machineOf({ invoke: { src: fromPromise(charge) } });
   await park(machine);
@@ -173,10 +175,10 @@ it('a promise without onError is called again', async () => {
   expect([(await resume())?.status, charge.mock.calls.length, logged()]).toEqual(['active', 1, []]);
 });
 
-it('an onError that throws has its promise called again at each restart', async () => {
+it('an onError that throws parks its entity without another call', async () => {
   const charge = vi.fn<Work>().mockRejectedValueOnce(new Error('down')).mockResolvedValue(1);
   await create(machineOf({ invoke: { src: fromPromise(charge), onError: { actions: typo } } }));
-  expect([(await read(90_000))?.status, charge.mock.calls.length]).toEqual(['active', 2]);
+  expect([(await read(90_000))?.status, charge.mock.calls.length]).toEqual(['parked', 1]);
 });
 
 it('the log names discardResults whenever an entity is parked with a result', async () => {

@@ -17,7 +17,7 @@ const MIGRATED = {
   ScheduleRecord: 'source name',
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',
-  TimerRecord: 'source target id event delayMs dueAt isDeadline time schedule isHandled',
+  TimerRecord: 'source target id event delayMs dueAt isDeadline time schedule deadline isHandled',
   EntityState: 'actor outbox page enteredAt kept runs dropped droppedFields readable correction',
   Correction: 'event version',
   KeptRecord: 'message',
@@ -48,10 +48,11 @@ const BOOKKEEPING = {
   DroppedRecord: 'owner version until row',
   DroppedFields: 'owner version until',
   ChildRecord: 'id unlisted owner',
-  TimerRecord: 'replaced',
+  TimerRecord: 'replaced startedAt',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt failedRequests createdBy kinds unclaimed reservation createdAt sameRevisions scan importedAfter erasedAt
-    stranded failuresToSend migrations`,
+    stranded failuresToSend migrations importedKeys`,
+  ImportedKeys: 'until version',
   Correction: 'by tries',
   StrandedRecord: 'running tokens since newer unfit groups failing unnamed',
   ScanRecord: 'code at reported',

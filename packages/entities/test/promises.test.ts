@@ -2,7 +2,7 @@
 
 import { createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { assign, createMachine, fromCallback, fromPromise, setup } from 'xstate';
 import { entities } from '../src/index.ts';
 import { localStore } from '../src/stores/local/index.ts';
 import { range, type StoreFault, TestInstances } from './instances.ts';
@@ -85,7 +85,7 @@ describe('a running promise with a signal', () => {
   const start = async (chargeMs: number) => {
     const charge = vi.fn<Charge>(({ signal }) => test.sleep(chargeMs).then(() => signal.aborted));
     const order = orderWith(charge);
-    const failing = { src: fromPromise(() => test.sleep(10).then(() => JSON.parse(''))) };
+    const failing = { src: fromCallback(() => test.sleep(10).then(() => JSON.parse('')) as never) };
     const machine = createMachine({ ...order.config, invoke: failing } as never, order.implementations as never);
     return { ...(await open(machine as never)), charge, signal: charge.mock.calls[0]?.[0].signal };
   };

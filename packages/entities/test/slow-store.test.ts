@@ -102,7 +102,11 @@ describe('during slow commits', () => {
     const fail = vi.fn().mockImplementationOnce(() => {
       throw new Error('once');
     });
-    await world.create({ invoke: { src: fromCallback(start) }, after: { 50: { actions: [count, () => fail()] } } });
+    const states = {
+      a: { after: { 50: { target: 'b', actions: count } } },
+      b: { invoke: { src: fromCallback(fail) } },
+    };
+    await world.create({ invoke: { src: fromCallback(start) }, initial: 'a', states });
     world.delayMs.commit = 1_000;
     await world.clock.advance(2_060);
     expect([fail.mock.calls.length, start.mock.calls.length]).toEqual([1, 1]);

@@ -414,6 +414,11 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     const paid = vi.fn().mockImplementationOnce(fail).mockImplementationOnce(fail);
     const { job } = await host(jobOf(work, { paid }), postgresPool(server.url));
     await job.create(undefined);
+    for (const calls of [1, 2]) {
+      await until(async () => expect((await job.getSnapshot())?.status).toBe('parked'));
+      expect(paid).toHaveBeenCalledTimes(calls);
+      await job.resume();
+    }
     await until(() => expect(paid).toHaveBeenCalledTimes(3));
     expect(await outcomeOf(job)).toEqual(PAID);
     expect([await count(), work.mock.calls.length]).toEqual([1, 1]);

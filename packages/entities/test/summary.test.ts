@@ -167,18 +167,13 @@ describe.each(STORES)('on the %s store, the summary and the list have', (kind) =
   });
 });
 
-test('a promise without onError is retrying from its first failure, and then parked', async () => {
+test('a promise without onError is parked at its first failure', async () => {
   const t = new TestInstances();
   const orders = await t.open('a', shop().machine);
   await t.settle(start(orders, '1', 'FORCE'));
   await t.clock.advance(50);
-  const first = await t.settle(orders.summary());
-  expect(first).toEqual({ ...HEALTHY, retrying: some(1) });
-  await t.clock.advance(2_000);
-  expect(await t.settle(orders.summary())).toEqual(first);
   const snapshot = await t.settle(orders.get('1').getSnapshot());
   expect(Object.keys(snapshot?.waiting.promises[0] ?? {})).toEqual(['id', 'src', 'error', 'failures']);
-  await t.clock.advance(HOUR);
   expect(await t.settle(orders.summary())).toEqual({ ...HEALTHY, parked: some(1) });
 });
 

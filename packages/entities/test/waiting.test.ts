@@ -24,7 +24,7 @@ it('a sleeping entity shows its timers, and a refused event does not move update
   expect(closed.waiting).toEqual(NOTHING);
 });
 
-it('a promise shows its last error while it restarts, and when its entity is parked', async () => {
+it('a promise shows its last error, and its failures across a resume', async () => {
   const test = new TestInstances();
   let runs = 0;
   const charge = fromPromise(() => Promise.reject(new Error(`declined ${++runs}`)));
@@ -34,17 +34,16 @@ it('a promise shows its last error while it restarts, and when its entity is par
     invoke: [{ id: 'pay', src: payment }, { src: fromTransition(() => 0, 0) }],
   });
   const order = (await test.open('a', machine)).get('1');
-  const { updatedAt } = await test.settle(order.create());
+  await test.settle(order.create());
   await test.clock.advance(1_000);
-  const promises = [{ error: `declined ${runs}`, failures: runs }];
-  expect(await test.settle(order.getSnapshot())).toMatchObject({ status: 'active', updatedAt, waiting: { promises } });
+  const promises = [{ error: 'declined 1', failures: 1 }];
+  expect(await test.settle(order.getSnapshot())).toMatchObject({ status: 'parked', waiting: { promises } });
+  await test.settle(order.resume());
   await test.clock.advance(120_000);
   await test.shutdown('a');
   const parked = await test.settle((await test.open('b', machine, { host: false })).get('1').getSnapshot());
   expect(parked?.status).toBe('parked');
-  expect(parked?.waiting.promises).toEqual([
-    { id: 'pay/card', src: 'charge', error: `declined ${runs}`, failures: runs },
-  ]);
+  expect(parked?.waiting.promises).toEqual([{ id: 'pay/card', src: 'charge', error: 'declined 2', failures: 2 }]);
 });
 
 it('a handled error is shown without credentials, until the promise succeeds or the entity is deleted', async () => {

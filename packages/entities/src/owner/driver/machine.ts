@@ -297,6 +297,8 @@ export class EntityMachine implements CellDriver {
       this.#stage(undoStep(row, { ...undo, error: effects.failure?.error }, row.now));
       this.#migrated = undo.migrated;
     }
+    if (!undo && effects.cause.spawn && effects.transaction.isCutShort)
+      this.starting?.onActionFailed?.(effects.failure?.error);
     this.#failedEvent = effects.failure?.cause?.event;
     const restart = cell.undo(effects);
     const request = (effects.receipt as StepCause | undefined)?.request;

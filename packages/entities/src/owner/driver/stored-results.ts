@@ -52,6 +52,8 @@ export class StoredResults {
     const { row, machine } = this.#entity;
     const run = row.state.runs?.find((each) => each.id === id);
     if (!run || storedResultOf(run)) return false;
+    // The parking has already tried this result.
+    if (row.state.error !== null && resultOf(run).kind === 'unstored') return false;
     let result: StoredResult | undefined;
     try {
       result = { kind, bytes: this.#pack(kind, value) };

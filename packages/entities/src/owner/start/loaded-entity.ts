@@ -115,14 +115,16 @@ export class LoadedEntity implements MachineListener {
   }
 
   /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input, and the errors of an imported snapshot. */
-  create(request: NumberedRequest, hasEmptyInput = false): Promise<EntityState> {
+  async create(request: NumberedRequest, hasEmptyInput = false): Promise<EntityState> {
     const { operation } = request;
     const { revision } = this.row.state;
     const input = operation.input && unpackArgument(operation.input);
     const imported = operation.snapshot && unpackImport(this.row.host.context, this.row.label, operation.snapshot);
+    const errors: unknown[] = [];
+    const onActionFailed = (error: unknown) => errors.push(error);
     // The receipt of a message is stored with the step of its event.
-    const origin = operation.type === 'send' ? { operation, hasEmptyInput } : { request, imported };
-    return this.#startMachine(input, origin).catch((cause: unknown) => {
+    const origin = operation.type === 'send' ? { operation, hasEmptyInput } : { request, imported, onActionFailed };
+    const state = await this.#startMachine(input, origin).catch((cause: unknown) => {
       // If a step was stored and undone, some of its actions have run.
       const definite = revision === this.row.state.revision;
       if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
@@ -130,6 +132,9 @@ export class LoadedEntity implements MachineListener {
       const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
       throw new SynodError('EVENT_REFUSED', text, { cause, definite });
     });
+    if (errors.length === 0) return state;
+    const text = `The entity ${this.row.label} was created, but is parked: ${describeError(errors[0])}`;
+    throw new SynodError('ENTITY_PARKED', text, { cause: errors[0], definite: false });
   }
 
   /**
@@ -167,8 +172,11 @@ export class LoadedEntity implements MachineListener {
     if (actor?.gained && isDue() && this.machine.isRunning) row.note({ actor: { ...actor, gained: undefined } });
   }
 
-  /** Restores the stored machine, and fires its overdue timers. If the restore fails, an active entity is parked. */
-  async restore(operation?: EntityOperation): Promise<void> {
+  /**
+   * Restores the stored machine, and fires its overdue timers.
+   * If the restore itself fails, it parks an active entity, and returns false.
+   */
+  async restore(operation?: EntityOperation): Promise<boolean> {
     const { row, machine } = this;
     const isOverdue = firstTimerOf(row.state) <= row.now;
     // After work in progress, a schedule may catch up.
@@ -180,17 +188,18 @@ export class LoadedEntity implements MachineListener {
       });
       await this.heldTimers.look();
     }
-    await this.#startMachine(undefined, { operation }).catch((error: unknown) => {
+    const state = await this.#startMachine(undefined, { operation }).catch((error: unknown) => {
       if (this.driver.isClosed || isSynodError(error, 'NAME_TAKEN')) throw error;
       if (row.state.actor?.snapshot.status === 'active') machine.park(error);
     });
     if (isOverdue) await new Promise<void>(row.host.context.internals.host.later);
     if (row.state.isBusy) this.repeatedEffects = new WeakSet(machine.effects);
+    return state !== undefined;
   }
 
   async #startMachine(
     input: unknown,
-    origin: Pick<StepCause, 'request' | 'operation' | 'imported' | 'hasEmptyInput'>,
+    origin: Pick<StepCause, 'request' | 'operation' | 'imported' | 'hasEmptyInput' | 'onActionFailed'>,
   ): Promise<EntityState> {
     const { row, machine, driver } = this;
     if (driver.isClosed) throw new Error('the entity has left this instance');

@@ -42,9 +42,10 @@ export async function resumeEntity(entity: LoadedEntity, operation: EntityOperat
   const { row, machine } = entity;
   if (row.state.error === null) return;
   await unpark(entity, operation);
-  await entity.restore();
+  const isRestored = await entity.restore();
   machine.storeRestored(operation);
-  if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
+  // If the resumed work fails, the answer must not depend on how soon it does.
+  if (!isRestored && row.state.error !== null) throw entityParkedError(row.label, row.state.error);
 }
 
 /** Parks an entity that does not fit the machine, so lists show it. A watcher needs new timers and invokes to run. */

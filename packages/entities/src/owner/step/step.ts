@@ -73,6 +73,8 @@ export interface StepCause extends JournalReceipt {
   readonly undelivered?: OutboxMessage | undefined;
   /** Whether its event resumes a parked entity. The step fails unless the machine takes the event. */
   readonly isCorrection?: boolean | undefined;
+  /** Gets the error of a creation's action, if the step stays because it has already started a promise. */
+  readonly onActionFailed?: ((error: unknown) => void) | undefined;
   /** The state after its last step so far, and the outcome of its event. */
   state?: EntityState | undefined;
   outcome?: StoredOutcome | undefined;

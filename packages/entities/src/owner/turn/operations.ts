@@ -73,17 +73,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
       'ENTITY_DONE',
       `The entity ${row.label} has finished, and keepDoneMs has deleted it. Its id stays taken for keyTtlMs; to use it again now, call create or delete.`,
     );
-  return entity.create(request).then((state) => {
-    checkStarted(row);
-    return withUnsent(storedSnapshotOf(state), row.outbox);
-  });
-}
-
-/** A creation whose action fails is not undone if it has already started a promise. */
-function checkStarted({ state: { error }, label }: CachedRow): void {
-  if (error === null) return;
-  const text = `The entity ${label} was created, and is parked until it is resumed or deleted. It failed with: ${error}`;
-  throw new SynodError('ENTITY_PARKED', text, { definite: false });
+  return entity.create(request).then((state) => withUnsent(storedSnapshotOf(state), row.outbox));
 }
 
 function checkAbsent({ state, label }: CachedRow): void {
