@@ -55,7 +55,7 @@ export type Task =
   | { readonly kind: 'retry'; readonly discardResults: boolean }
   | { readonly kind: 'wake' };
 
-/** The failure of an action, which a further step stores. `key` is that of the action's call, and `code` its error's. */
+/** The failure of an action, which a further step stores. `key` is that of its call, and `code` that of its error. */
 export interface Amendment extends ActionFailure {
   readonly key: string | undefined;
   readonly code: string;
