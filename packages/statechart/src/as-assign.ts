@@ -21,7 +21,7 @@ export function asAssign<
   TEvent extends EventObject,
   TActor extends ProvidedActor,
 >(
-  action: (args: AssignArgs<NoInfer<TContext>, TExpressionEvent, TEvent, TActor>, params: TParams) => unknown,
+  action: (args: AssignArgs<TContext, TExpressionEvent, TEvent, TActor>, params: TParams) => unknown,
 ): ActionFunction<TContext, TExpressionEvent, TEvent, TParams, TActor, never, never, never, never> {
   return assign<TContext, TExpressionEvent, TParams, TEvent, TActor>((args, params) => {
     const result = action(args as never, params);

@@ -26,6 +26,11 @@ const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: st
     ],
     edit: (text) => text.replaceAll(/\b(entities|storedMachine)\(\{/g, '$& uncheckedShape: true,'),
   },
+  {
+    // This waits for a promise that has failed without `onError`.
+    files: [`${DOCS}/book/operate-entities.md`],
+    edit: (text) => text.replace('await order.waitFor(', 'await order.resume();\n$&'),
+  },
 ];
 
 function takeUpgradeSteps(checkout: string): void {

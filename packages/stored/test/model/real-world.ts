@@ -130,7 +130,7 @@ export class RealWorld {
       this.#calls[id] = undefined;
     };
     const ask = (): Promise<unknown> => {
-      if (request?.kind !== 'event') return stored[request?.kind ?? 'wake']('1');
+      if (request?.kind !== 'event') return stored[(request?.kind ?? 'wake') as 'wake']('1');
       const { name, key, isConditional } = request;
       const isNew = ({ context }: AnyMachineSnapshot) => !context.steps.includes(name);
       return stored

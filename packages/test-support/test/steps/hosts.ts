@@ -27,7 +27,10 @@ export interface Subject {
   readonly codes: string[];
 }
 
-const viewOf = ({ value, context }: AnyMachineSnapshot) => ({ value, context });
+function viewOf(snapshot: object | undefined) {
+  const { value, context } = snapshot as AnyMachineSnapshot;
+  return { value, context };
+}
 
 async function openRow(machine: AnyStateMachine): Promise<Subject> {
   let now = START;
@@ -87,7 +90,7 @@ async function openEntity(machine: AnyStateMachine): Promise<Subject> {
     async read() {
       await kind.close();
       kind = await open();
-      return viewOf((await kind.get('1').getSnapshot()) as AnyMachineSnapshot);
+      return viewOf(await kind.get('1').getSnapshot());
     },
     // `resume` rejects if the entity is parked again.
     retry: async () => void (await settled(kind.get('1').resume()).catch(() => {})),
