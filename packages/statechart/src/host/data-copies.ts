@@ -23,14 +23,14 @@ export class DataCopies {
     if (!isObject(value)) return value;
     const known = this.#latest.get(value);
     if (known?.search === this.#round) return known.object as T;
-    let copy = known ?? this.#add(value);
+    if (known && this.#isCurrent(known, value)) return known.object as T;
+    const copy = WatchedObject.quickCopyOf(value);
     if (!copy) return value;
     copy.search = this.#round;
-    const contents = contentsOf(value);
-    if (copy.hasParts) for (let at = 0; at < contents.length; at++) contents[at] = this.of(contents[at]);
-    if (known?.holds(contents)) return known.object as T;
-    if (known) copy = this.#add(value) as WatchedObject;
-    copy.write(contents);
+    this.#latest.set(value, copy);
+    this.#all.push(copy);
+    const contents = copy.read();
+    if (copy.hasParts && this.#copyParts(contents)) copy.write(contents);
     copy.contents = contents;
     return copy.object as T;
   }
@@ -52,12 +52,22 @@ export class DataCopies {
     return this.#all.find((copy) => !copy.holds(copy.contents));
   }
 
-  #add(original: object): WatchedObject | undefined {
-    const copy = WatchedObject.emptyLike(original);
-    if (!copy) return undefined;
+  #isCurrent(copy: WatchedObject, original: object): boolean {
+    // The original may contain itself.
     copy.search = this.#round;
-    this.#latest.set(original, copy);
-    this.#all.push(copy);
-    return copy;
+    const contents = contentsOf(original);
+    if (copy.hasParts) this.#copyParts(contents);
+    return copy.holds(contents);
+  }
+
+  /** Replaces the objects in `contents` by their copies. Returns whether there were any. */
+  #copyParts(contents: unknown[]): boolean {
+    let hasObjects = false;
+    for (let at = 0; at < contents.length; at++) {
+      if (!isObject(contents[at])) continue;
+      contents[at] = this.of(contents[at]);
+      hasObjects = true;
+    }
+    return hasObjects;
   }
 }

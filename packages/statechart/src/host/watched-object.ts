@@ -167,12 +167,12 @@ export class WatchedObject {
     return watched;
   }
 
-  /** As `copyOf`, but it may lack the contents, and the fields that are not stored. That is several times faster. */
-  static emptyLike(original: object): WatchedObject | undefined {
+  /** As `copyOf`, but it may lack hidden fields, and have the values of getters. That is several times faster. */
+  static quickCopyOf(original: object): WatchedObject | undefined {
     const prototype: unknown = Object.getPrototypeOf(original);
     const isBare = prototype === Array.prototype || (prototype === Object.prototype && !('type' in original));
     if (!isBare || isActor(original) || thrownObjects.has(original)) return WatchedObject.copyOf(original);
-    return new WatchedObject(prototype === Array.prototype ? [] : {});
+    return new WatchedObject(prototype === Array.prototype ? (original as unknown[]).slice() : { ...original });
   }
 
   get hasParts(): boolean {

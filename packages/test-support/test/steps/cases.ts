@@ -213,6 +213,17 @@ const changes: [kind: string, before: () => unknown, change: (args: Any) => unkn
 const push = ({ context }: Any) => void context.notes.push('ann');
 
 const contexts: Case[] = [
+  {
+    name: 'an action may read getters whose values keep changing',
+    machine(log) {
+      let reads = 0;
+      const counting = (fields: object) => Object.defineProperty(fields, 'n', { get: () => ++reads, enumerable: true });
+      const read = ({ context }: Any) => log.push(context.all.every(({ n }: Any) => n > 0));
+      return reacting({}, [assign({ all: () => [counting({}), counting({ type: 'a' })] }), read, assign({}), read]);
+    },
+    run: async (subject, log) => [await subject.send(GO), log],
+    expected: [TAKEN, [true, true]],
+  },
   ...[push, ({ context }: Any) => context.count++].map(
     (change, at): Case => ({
       name: `an enqueued action changes ${at === 0 ? 'a list' : 'a field'} through its closure: the call fails`,
