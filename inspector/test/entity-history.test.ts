@@ -15,7 +15,7 @@ const linesOf = (rows: readonly EntityRow[]) =>
 
 it('explains an order on its way to being parked', async () => {
   const shop = new Shop();
-  const { ask, send, rows, last } = await shop.open();
+  const { ask, send, rows, last } = await shop.open({ actors: { charge: { attempts: 6, backoffMs: 100 } } });
   const { chart } = await ask({ kind: 'overview' });
   const explain = async () => explainEntity(await ask({ kind: 'entity', id }), await rows(), chart, [{ version: 1 }]);
   await shop.clock.advance(61_000);
@@ -48,7 +48,7 @@ it('explains an order on its way to being parked', async () => {
         "It has no timer.",
         "It also handles MAIL, REMIND or RESERVED.",
       ],
-      "title": "charge has failed 5 times in the last 2 s.",
+      "title": "charge has failed 5 times.",
     }
   `);
   await shop.clock.advance(180_000);
@@ -61,7 +61,7 @@ it('explains an order on its way to being parked', async () => {
         "Resume calls charge again, because no result is stored.",
         "It has no timer.",
       ],
-      "title": "Parked for 2 min: charge failed 11 times.",
+      "title": "Parked for 2 min: charge failed once.",
     }
   `);
   expect(linesOf(await rows())).toMatchInlineSnapshot(`
@@ -73,7 +73,7 @@ it('explains an order on its way to being parked', async () => {
       "DELIVERED | Not handled | in cart",
       "SET_ADDRESS | user 7, (secret) | Changed | address {} → {city: undefined, zip: "LS1"}",
       "PAY | Moved | cart → paying",
-      "charge failed | 11 | Threw | gateway answered 503",
+      "charge failed | Threw | gateway answered 503",
       "parked | Parked | gateway answered 503",
     ]
   `);

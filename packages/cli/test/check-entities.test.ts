@@ -154,7 +154,7 @@ it('check gives a forwarded message no caller', async () => {
 it.each([
   [500, undefined],
   [5, 'context.n was 500, and would be 5'],
-  [Number.NaN, 'context.n was 500, and would be NaN'],
+  [Number.NaN, expect.stringContaining('turns the stored number or date "n"')],
 ])('judges a step that assigns %d after a migration of values', async (cents, detail) => {
   const old = lockWith(sets(() => 5));
   const next = lockWith(sets(() => cents));

@@ -22,7 +22,6 @@ export {
   relayFunctionOf,
   wrapActorActions,
 } from './actor-hooks.ts';
-export { replaceClock } from './ambient/clock-patches.ts';
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
 export { WatchedEnvironment } from './ambient/watched.ts';
 export {
@@ -48,6 +47,7 @@ export {
   transitionRefs,
 } from './chart.ts';
 export { checkOptions } from './check-options.ts';
+export { replaceClock } from './clock-patches.ts';
 export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';
 export { DATE_PROTOTYPE, isDate, isPlainDate } from './dates.ts';

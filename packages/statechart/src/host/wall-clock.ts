@@ -1,6 +1,6 @@
 // Lets `Date` and `Temporal.Now` show the time of a host's clock while a machine's own functions run.
 
-import { replaceClock } from '../ambient/clock-patches.ts';
+import { replaceClock } from '../clock-patches.ts';
 
 type WallClock = () => number;
 

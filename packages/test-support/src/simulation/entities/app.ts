@@ -82,16 +82,15 @@ export class SimulatedApp {
       action: (id, { note }) => {
         this.actions.set(note, (this.actions.get(note) ?? 0) + 1);
         if (this.oracle.thrown.has(note)) return;
-        if (/^(timer|bounced)/.test(note)) {
-          this.halted.add(id);
-          this.onHalt(id);
-        }
+        this.#mayHalt(id, note);
         fail('action', note);
       },
       callback: (id, note) => {
         called('the callback', id);
         this.harms.get(id)?.(incarnation);
-        if (this.#random.chance(0.3) && this.#mayFail(id)) fail('callback', note);
+        if (!this.#random.chance(0.3) || !this.#mayFail(id)) return;
+        if (this.actions.has(note)) this.#mayHalt(id, note);
+        fail('callback', note);
       },
       promise: async (id, { note, ms, rejects }) => {
         if (process.isDead) return;
@@ -103,6 +102,13 @@ export class SimulatedApp {
         if (rejects) throw libraryError();
       },
     };
+  }
+
+  /** Call it when a step fails after its action has run. Without a caller to refuse, that parks the entity. */
+  #mayHalt(id: string, note: string): void {
+    if (!/^(timer|bounced)/.test(note)) return;
+    this.halted.add(id);
+    this.onHalt(id);
   }
 
   #mayFail(id: string): boolean {

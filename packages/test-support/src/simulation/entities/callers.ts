@@ -41,6 +41,8 @@ export class Callers {
   /** The events that a guard must refuse. */
   readonly refusals: { readonly to: string; readonly note: string; readonly write: Write }[] = [];
   readonly #usedKeys = new Set<string>();
+  /** The notes of the events with a condition. An old instance cannot judge the snapshot of a later version. */
+  readonly #conditional = new Set<string>();
   #names = 0;
 
   constructor(fleet: Fleet) {
@@ -202,6 +204,7 @@ export class Callers {
       const task = { note: this.name() };
       const write: Write = { open: 0, order: { caller: instance, at: app.oracle.begin(id).at } };
       app.oracle.expectTask(id, task, write);
+      this.#conditional.add(task.note);
       let judged: readonly string[] = [];
       const holds = ({ context }: EntitySnapshot) => {
         judged = context.notes;
@@ -325,6 +328,7 @@ export class Callers {
       hasThrown ||
       (code === 'EVENT_REFUSED' && message.includes('its reason was lost')) ||
       code === 'ENTITY_NOT_FOUND' ||
+      (code === 'ENTITY_TOO_NEW' && this.#conditional.has(what) && instance.version === 1) ||
       (code === 'KEY_REUSED' && what.startsWith('reuse')) ||
       (['ENTITY_EXISTS', 'ENTITY_DONE'].includes(code) && isTransient(id));
     if (code === 'ENTITY_PARKED' || code === 'ENTITY_UNREADABLE') this.#checkParked(id, message);

@@ -2,8 +2,8 @@
 
 // The one replacement of `Date` and `Temporal.Now`. Hosts use it for a virtual clock, and the tools for their own time.
 
-import { replaceProperty } from '../replace-property.ts';
-import type { GlobalPatch } from './replacement.ts';
+import type { GlobalPatch } from './ambient/replacement.ts';
+import { replaceProperty } from './replace-property.ts';
 
 export interface OtherClock {
   /** Returns the time in whole milliseconds since 1970. */
