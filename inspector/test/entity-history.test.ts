@@ -61,7 +61,7 @@ it('explains an order on its way to being parked', async () => {
         "Resume calls charge again, because no result is stored.",
         "It has no timer.",
       ],
-      "title": "Parked for 2 min: charge failed once.",
+      "title": "Parked for 2 min: charge failed 6 times.",
     }
   `);
   expect(linesOf(await rows())).toMatchInlineSnapshot(`

@@ -136,7 +136,10 @@ function* problemsOf(
         : previous?.event
             .replace(/ failed$/, '')
             .replace(/^(.*) done$/, '$1 completed, but the step that handles its result');
-    const cause = isRecorded && previous?.kind === 'failed' ? `: ${failed} failed ${times(previous.count)}` : '';
+    // Only the last attempt of a retry policy has a record.
+    const attempts = waiting?.promises.find((each) => previous?.event === `${promiseName(each)} failed`)?.failures;
+    const cause =
+      isRecorded && previous?.kind === 'failed' ? `: ${failed} failed ${times(attempts ?? previous.count)}` : '';
     yield { title: `Parked${isRecorded ? ` for ${ago(parking)}` : ''}${cause}.`, error };
     if (refusedCorrection) yield { title: refusedCorrection.replace(/\.?$/, '.') };
   } else if (status === 'active') {
