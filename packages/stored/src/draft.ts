@@ -149,6 +149,10 @@ export class Draft implements ActorHost {
   /** Adds the step of an event, a timer or a result. It throws the machine's error. */
   take(step: StepTransaction): void {
     this.#add(step);
+    if (step.addedNaN !== undefined) {
+      const text = describeStoredNaN(this.#settings.machine.id, `context.${step.addedNaN}`);
+      this.warn('VALUE_NOT_A_NUMBER', text, { once: true });
+    }
     this.#event = step.triggers[0]?.event;
     this.#hasChangedMachine = step.hasChanged || step.emitted.length > 0;
     this.hasChanged ||= this.#hasChangedMachine || step.effects.length > 0;
@@ -169,9 +173,7 @@ export class Draft implements ActorHost {
   /** @throws SynodError `NOT_SERIALISABLE`. */
   toChange(): StoredChange {
     const { name, live, work } = this;
-    const onNaN = (place: string) =>
-      this.warn('VALUE_NOT_A_NUMBER', describeStoredNaN(this.#settings.machine.id, place), { once: true });
-    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings, { onNaN });
+    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings);
     const snapshot = toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
     const waiting = [...this.timers, ...[...work.runs.values()].filter(({ error }) => !error)];
     const dueAt = waiting.reduce((first, each) => Math.min(first, each.dueAt), Infinity);

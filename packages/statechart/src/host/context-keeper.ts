@@ -3,7 +3,7 @@ import { SynodError } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
 import { ActionCopies, type ObjectChange, type OwnContexts } from './action-copies.ts';
 import { ContextImage } from './context-image.ts';
-import { numbersIn, replacedByNaN } from './fit-numbers.ts';
+import { newNaNs, numbersIn } from './fit-numbers.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { type ChangeListener, OwnObjects } from './own-objects.ts';
 import type { ActorTree } from './save.ts';
@@ -200,8 +200,10 @@ export class ContextKeeper implements OwnContexts {
     const stored = actors.map((actor) => numbersIn(Object(contextOf(actor, step.snapshotBefore(actor)))));
     for (const { watched } of changed) watched.write(watched.contents);
     for (const [at, actor] of actors.entries()) {
-      const path = replacedByNaN(stored[at] ?? new Map(), numbersIn(Object(contextOf(actor))));
-      if (path !== undefined) step.failure ??= { error: lostNumberError(actor, path) };
+      const before = stored[at] ?? new Map();
+      for (const path of newNaNs(before, numbersIn(Object(contextOf(actor)))))
+        if (before.has(path)) step.failure ??= { error: lostNumberError(actor, path) };
+        else step.addedNaN ??= path;
     }
   }
 

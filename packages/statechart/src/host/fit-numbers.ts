@@ -24,16 +24,12 @@ export function numbersIn(context: object): Numbers {
 }
 
 /** The paths of the NaNs that `after` has gained. One that has only moved within a list is not among them. */
-function newNaNs(before: Numbers, after: Numbers): string[] {
+export function newNaNs(before: Numbers, after: Numbers): string[] {
   const notNumbersOf = (numbers: Numbers) => [...numbers.keys()].filter((path) => Number.isNaN(numbers.get(path)));
   const old = new Set(notNumbersOf(before));
   const all = notNumbersOf(after);
   return all.length > old.size ? all.filter((path) => !old.has(path)) : [];
 }
-
-/** The path of a number that NaN has replaced. */
-export const replacedByNaN = (before: Numbers, after: Numbers): string | undefined =>
-  newNaNs(before, after).find((path) => before.has(path));
 
 const countOf = (numbers: Numbers): number => [...numbers.values()].filter((each) => !Number.isNaN(each)).length;
 

@@ -46,8 +46,8 @@ export const saveActor = (
 ): ActorRecord => new Saving(name, tree, stopping, options).record(versions);
 
 /** As `saveActor`, and also returns the path that each actor has in the record. */
-export function saveActorWithPaths(name: string, tree: ActorTree, versions: Versions, options?: EncoderOptions) {
-  const saving = new Saving(name, tree, [], options);
+export function saveActorWithPaths(name: string, tree: ActorTree, versions: Versions) {
+  const saving = new Saving(name, tree, []);
   return { record: saving.record(versions), pathOf: (actor: InternalActor) => saving.pathOf(actor) };
 }
 

@@ -64,6 +64,8 @@ export class StepTransaction {
   hasStarted = false;
   /** Whether an eventless transition was taken. It sees the step's event, even if that is not taken. */
   hasEventless = false;
+  /** The path of a NaN that the step has put into a context, in a place that had no number. */
+  addedNaN: string | undefined;
   /** Whether stored data other than a snapshot has changed. */
   isDirty = false;
   /** Whether the step has been committed. Only the cells of entities set it. */
