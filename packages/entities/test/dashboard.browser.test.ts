@@ -27,7 +27,7 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
   for (const [button, explanation] of [
     [/^30 parked oldest \d+ min/, /^48.*parked: \w+ failed once: gateway answered 503/s],
     [/^1 stranded/, /^1001.*the stored state does not fit/s],
-    [/^30 parked in paying/, /^48.*parked: \w+ failed \d+ times: gateway answered 503/s],
+    [/^30 parked in paying/, /^48.*parked: \w+ failed once: gateway answered 503/s],
     [/^printing 1 longest 4\d min/, /^1003.*the result of printLabel/s],
     [/^paid 4/, /^1004.*delivery of ADD to invoice\/may \(shop has not opened/s],
     [/^1 basket/, /^1001.*parked: the stored state does not fit.*"basket"/s],

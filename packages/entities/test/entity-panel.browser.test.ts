@@ -32,11 +32,18 @@ it('an operator reads a history, follows a message to a parked entity, and resum
   const inspector = await startInspector();
   onTestFinished(() => inspector.stop());
   let isDown = true;
-  const count = fromPromise(async () => (isDown ? Promise.reject(new Error(MARKUP)) : 1));
+  const count = fromPromise(async () => 1);
+  const book = assign(() => {
+    if (isDown) throw new Error(MARKUP);
+    return {};
+  });
   const stock = createMachine({
     id: 'stock',
     initial: 'counting',
-    states: { counting: { invoke: { id: 'count', src: count, onDone: 'ready' } }, ready: {} },
+    states: {
+      counting: { invoke: { id: 'count', src: count, onDone: { target: 'ready', actions: book } } },
+      ready: {},
+    },
   });
   const first = (await test.open('a', order, { historyMs: Infinity })).get('o1');
   const tea = (await test.open('a', stock, { historyMs: Infinity })).get('tea');
@@ -70,7 +77,7 @@ it('an operator reads a history, follows a message to a parked entity, and resum
   await shows('.entity-why', `RESERVE waits for stock/tea, which is parked in counting: ${MARKUP}.`);
 
   await click('stock/tea');
-  await shows('.entity-why', 'count failed once.');
+  await shows('.entity-why', 'the step that handles its result failed 11 times.');
   await click('× 11');
   await texts(ROWS).toHaveLength(13);
   isDown = false;
