@@ -18,7 +18,7 @@ export class HandOver {
   readonly ms: number;
   /** Whether the app has set that option. */
   readonly isSet: boolean;
-  /** Those of the system's actors. Each kind of entities has its own. */
+  /** The running async actions of the system's actors. Each kind of entities keeps its own. */
   readonly actions: RunningActions;
   readonly #clock: Clock;
   readonly #cells: ReadonlyMap<string, Cell>;

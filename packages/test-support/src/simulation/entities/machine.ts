@@ -23,7 +23,7 @@ export interface Task {
   readonly messages?: readonly { readonly to: string; readonly task: Task; readonly creates?: boolean }[];
   /** A message that its receiver does not take: it has no transition for it, or forwards it to a child without one. */
   readonly letter?: { readonly to: string; readonly type: 'UNKNOWN' | 'FORWARD' };
-  /** What pushes the note onto `marks`, in place. A custom action must fail its step. */
+  /** The kind of action that pushes the note onto `marks`, in place. A custom action must fail its step. */
   readonly marks?: 'assign' | 'action';
   readonly emits?: boolean;
   readonly listens?: boolean;
