@@ -62,7 +62,6 @@ const NODES = [
   'disciplinedClock',
   'entities',
   'postgresDecisions',
-  'postgresResource',
   'postgresStore',
   'replicate',
   'replicatedStore',

@@ -1,3 +1,4 @@
+export { outsideTransaction } from '@synod/runtime/internal/postgres';
 export { callerOf, withCaller } from '@synod/statechart/internal';
 export { fromSql } from './api/from-sql.ts';
 export type { HistoryRecord } from './api/history-types.ts';

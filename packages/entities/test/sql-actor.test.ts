@@ -15,7 +15,7 @@ import {
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromCallback } from 'xstate';
-import { type EntitiesOptions, type Entity, entities, fromSql, progressOf } from '../src/index.ts';
+import { type EntitiesOptions, type Entity, entities, fromSql, outsideTransaction, progressOf } from '../src/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
 import { type PostgresPool, postgresStore } from '../src/stores/postgres/index.ts';
 import { range } from './instances.ts';
@@ -67,7 +67,7 @@ async function host(machine: AnyStateMachine, pool: PostgresPool, options: Parti
   const logs = [] as string[];
   const system = await nodes.start('a', { log: ({ code }) => void logs.push(code) });
   onTestFinished(() => nodes.shutdown());
-  const store = postgresStore(pool, { otherPools: [admin] });
+  const store = postgresStore(pool);
   const jobs = await entities({ system, name: `job${kinds}`, machine, store, shards: 1, handOverMs: 0, ...options });
   const crash = async () => {
     await nodes.kill('a');
@@ -181,6 +181,33 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     const { value, error } = await outcomeOf(job);
     const expected = way === 'its client' ? ['paid', undefined, 1] : ['failed', 'POSTGRES_WORK_OUTSIDE', 0];
     expect([value, error, await count()]).toEqual(expected);
+  });
+
+  test('a function fails whose query on a pool starts just after its return', async () => {
+    const work: Work = async () => void setImmediate(() => admin.query(ADD).catch(() => {}));
+    expect([await run(work), await count()]).toEqual([{ value: 'failed', error: 'POSTGRES_WORK_OUTSIDE' }, 0]);
+  });
+
+  test('a write of outsideTransaction outlasts the rollback', async () => {
+    const work: Work = async (args) => {
+      await add(args);
+      await outsideTransaction(() => admin.query(ADD));
+      throw new Error('declined');
+    };
+    expect([await run(work), await count()]).toEqual([{ value: 'failed', error: 'declined' }, 1]);
+  });
+
+  test.for(['paid', 'failed'])('what a function has started may use a pool once its entity is %s', async (value) => {
+    const ended = gate();
+    let later: Promise<unknown> | undefined;
+    const work: Work = async () => {
+      later = ended.opened.then(() => admin.query(ADD));
+      if (value === 'failed') throw new Error('declined');
+    };
+    expect(await run(work)).toMatchObject({ value });
+    ended.open();
+    await later;
+    expect(await count()).toBe(1);
   });
 
   describe.for(lacksPgbouncer ? ['directly'] : ['directly', 'behind PgBouncer'])('%s', (way) => {

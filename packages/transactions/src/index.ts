@@ -1,3 +1,4 @@
+export { outsideTransaction } from '@synod/runtime/internal/postgres';
 export { postgresDecisions } from './postgres/decisions.ts';
 export { postgresResource } from './postgres/resource.ts';
 export { transactions } from './transactions.ts';

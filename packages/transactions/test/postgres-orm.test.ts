@@ -8,8 +8,8 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import { integer, pgTable, text } from 'drizzle-orm/pg-core';
 import { Kysely, PostgresDialect } from 'kysely';
 import type pg from 'pg';
-import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { postgresResource, type Resource, transactions } from '../src/index.ts';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { outsideTransaction, postgresResource, type Resource, transactions } from '../src/index.ts';
 import { ADD, add, sharedDatabase } from './postgres-support.ts';
 
 type Work = (client: pg.PoolClient, pool: pg.Pool) => unknown;
@@ -60,7 +60,7 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   });
 
   it.each<[string, Work, string[]]>([
-    ['uses an unknown pool', () => db.sql(ADD).then(() => true), [UNUSED]],
+    ['runs only outside', () => outsideTransaction(() => db.sql(ADD)).then(() => true), [UNUSED]],
     ['drops a lazy query', (client) => void drizzleUpdate(client), [UNUSED]],
     ['returns a lazy query that runs when it is awaited', (client) => drizzleUpdate(client), []],
     ['refuses without a query', () => false, []],
@@ -73,6 +73,8 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   it.each<[string, Work]>([
     ['Drizzle on the pool', (_, pool) => drizzleUpdate(pool)],
     ['Kysely on the pool', (_, pool) => kyselyUpdate(new Kysely({ dialect: new PostgresDialect({ pool }) })).execute()],
+    ['a query on another pool', () => db.sql(ADD)],
+    ['Drizzle on a pool of its own', () => drizzle(db.server.url).update(accounts).set({ cents: 1 })],
     ['a query on the pool', (_, pool) => pool.query(ADD)],
     ['a query on the pool whose error is caught', (_, pool) => pool.query(ADD).catch(() => true)],
     ['a query on the pool with a callback', (_, pool) => new Promise((resolve) => pool.query(ADD, resolve))],
@@ -114,24 +116,22 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     },
   );
 
-  it('refuses a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
-    const pool = postgresPool(db.server.url);
-    const other = postgresPool(db.server.url);
-    const driver: pg.Pool = Object.getPrototypeOf(Object.getPrototypeOf(pool));
-    const work = (client: pg.PoolClient) => Promise.resolve(add(client)).then(() => other.query('SELECT'));
-    const { run } = await host(postgresResource(pool, work, { otherPools: [other] }));
-    expect(String(driver.connect)).toContain('_pendingQueue');
-    // A tracer may start after Synod.
-    const traced = vi.spyOn(driver, 'connect');
-    onTestFinished(() => traced.mockRestore());
-    expect(await run()).toMatchObject(OUTSIDE);
-    await other.query('SELECT');
-    expect(traced.mock.contexts).toContain(other);
+  it('keeps a write of outsideTransaction after an abort', async () => {
+    const { run } = await start((_, pool) => outsideTransaction(() => drizzleUpdate(pool)).then(() => false));
+    expect([(await run()).reason, await db.cents()]).toEqual(['ledger@a refused.', 1]);
   });
 
-  it.each([[{}], [['postgres://']]])('refuses %j as otherPools', (otherPools) => {
-    const open = () => postgresResource(postgresPool(db.server.url), add, { otherPools: otherPools as never });
-    expect(open).toThrow('otherPools must be a list of pools');
+  it('leaves the pool to what work has started, once the transaction has ended', async () => {
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    let later: Promise<unknown> | undefined;
+    const { run } = await start((client, pool) => {
+      later = ended.then(() => pool.query(ADD));
+      return add(client);
+    });
+    expect(await run()).toMatchObject({ decision: 'commit' });
+    resolve();
+    await later;
+    expect(await db.cents()).toBe(2);
   });
 
   it("refuses a query on another resource's pool", async () => {

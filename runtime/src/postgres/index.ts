@@ -4,14 +4,8 @@ export { endSessions } from './abandoned.ts';
 export { transactionControlIn } from './control.ts';
 export { PostgresListener } from './listener.ts';
 export { inOneTrip } from './pipeline.ts';
-export {
-  connectionsOf,
-  createPostgresQuery,
-  isPool,
-  observeRequests,
-  type PostgresConnections,
-  poolUsedError,
-} from './pool.ts';
+export { connectionsOf, createPostgresQuery, isPool, type PostgresConnections } from './pool.ts';
+export { outsideTransaction, PoolGuard, unguarded } from './pool-guard.ts';
 export {
   isLockTimeout,
   type PostgresQuery,

@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
-import { processWide, replaceProperty, SynodError } from '@synod/statechart/internal';
+import { processWide } from '@synod/statechart/internal';
 import { AbandonedSessions } from './abandoned.ts';
+import { guardPools, unguarded } from './pool-guard.ts';
 import { isLockTimeout, type PostgresQuery, postgresFailedError } from './query.ts';
 import type { PostgresSettings } from './settings.ts';
 import type { PostgresClient, PostgresPool } from './types.ts';
@@ -67,83 +68,6 @@ function withTimeout<T>(options: PoolOptions, timeoutMs: number | undefined, cal
   }
 }
 
-const requests = processWide('postgresRequests', () => ({ isOwn: false }));
-
-/** Asks for a connection, unseen by `observeRequests`. */
-function connectUnobserved(pool: DriverPool): Promise<PostgresClient> {
-  requests.isOwn = true;
-  try {
-    return pool.connect();
-  } finally {
-    requests.isOwn = false;
-  }
-}
-
-/** Returns the error with which the caller's request fails, if it must. */
-type RequestListener = () => Error | undefined;
-
-/** The wrapper of a pool's `connect`, the method that it calls, and its listeners. */
-interface Observation {
-  readonly wrapper: unknown;
-  inner(): DriverPool['connect'];
-  readonly listeners: Set<RequestListener>;
-}
-
-const observations = processWide('postgresObservations', () => new WeakMap<object, Observation>());
-
-function refusalOf(listeners: ReadonlySet<RequestListener>): Error | undefined {
-  for (const listener of listeners) {
-    const refusal = listener();
-    if (refusal) return refusal;
-  }
-  return undefined;
-}
-
-/** `who` is the function that has asked a pool for a connection. */
-export const poolUsedError = (who: string) =>
-  new SynodError(
-    'POSTGRES_WORK_OUTSIDE',
-    `${who} used a pool instead of its client, so that query did not run; run all statements on the client, also reads and those of an ORM.`,
-  );
-
-function observe(pool: DriverPool): Observation {
-  const own = Object.hasOwn(pool, 'connect') ? pool.connect : undefined;
-  // A tracer may replace the method of the class later.
-  const inner = () => own ?? Object.getPrototypeOf(pool).connect;
-  const listeners = new Set<RequestListener>();
-  const wrapper = new Proxy(pool.connect, {
-    apply(_, self, args) {
-      const refusal = requests.isOwn ? undefined : refusalOf(listeners);
-      if (!refusal) return Reflect.apply(inner(), self, args);
-      // `pool.query` passes a callback.
-      return typeof args[0] === 'function' ? process.nextTick(args[0], refusal) : Promise.reject(refusal);
-    },
-  });
-  replaceProperty(pool, 'connect', wrapper);
-  return { wrapper, inner, listeners };
-}
-
-/**
- * Lets `listener` refuse each request of the app for a connection of `pools`. That includes `pool.query`.
- * A pool's events cannot serve for this, because they may fire within another caller's `release`.
- * @throws SynodError `POSTGRES_INVALID`.
- */
-export function observeRequests(pools: readonly PostgresPool[], listener: RequestListener): void {
-  if (!Array.isArray(pools) || !pools.every(isPool))
-    throw new SynodError('POSTGRES_INVALID', 'otherPools must be a list of pools; pass [pool] for a pg.Pool.');
-  for (const pool of pools) {
-    const observation = observations.get(pool) ?? observe(pool as DriverPool);
-    observations.set(pool, observation);
-    observation.listeners.add(listener);
-  }
-}
-
-/** The method that a pool would have without `observeRequests`. */
-function unobservedConnectOf(pool: DriverPool): unknown {
-  const observation = observations.get(pool);
-  return observation?.wrapper === pool.connect ? observation.inner() : pool.connect;
-}
-
 /** Gets connections from the app's pool, or from spare pools with the same settings while the app's is full. */
 export class PostgresConnections {
   readonly pool: PostgresPool;
@@ -162,6 +86,7 @@ export class PostgresConnections {
     this.pool = pool;
     this.#pool = pool as unknown as DriverPool;
     this.#Pool = driverClassOf(pool);
+    guardPools(pool);
     pool.on('error', ignore);
     // An error can arrive before the promise of `connect` resolves.
     this.#pool.on('acquire', ignoreErrors);
@@ -186,6 +111,7 @@ export class PostgresConnections {
   #adopt(driver: DriverPool | undefined): void {
     if (this.#driver || !driver?.newClient) return;
     this.#driver = driver;
+    guardPools(driver);
     const open = driver.newClient.bind(driver);
     driver.newClient = (request) => withTimeout(driver.options, this.#timeouts.get(request), () => open(request));
   }
@@ -205,7 +131,7 @@ export class PostgresConnections {
   connect(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> {
     const pool = this.#pool;
     // The driver hands an idle connection over before any timer could fire.
-    if (unobservedConnectOf(pool) === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
+    if (pool.connect === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
       return this.fromPool(timeoutMs);
     return new Promise((resolve, reject) => {
       let isOver = false;
@@ -244,7 +170,7 @@ export class PostgresConnections {
   fromPool(timeoutMs: number): Promise<PostgresClient> {
     const { options = {}, _pendingQueue: queue = [] } = this.#driver ?? this.#pool;
     const place = queue.length;
-    const connecting = withTimeout(options, timeoutMs, () => connectUnobserved(this.#pool));
+    const connecting = withTimeout(options, timeoutMs, () => unguarded(() => this.#pool.connect()));
     if (queue[place]) this.#timeouts.set(queue[place], timeoutMs);
     return connecting;
   }
@@ -264,7 +190,7 @@ export class PostgresConnections {
     this.#spares.set(purpose, spare);
     // The app may have changed its password since.
     Object.assign(spare.options, options);
-    return connectUnobserved(spare);
+    return unguarded(() => spare.connect());
   }
 }
 

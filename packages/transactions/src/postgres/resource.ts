@@ -1,6 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { isPool, observeRequests, type PostgresPool } from '@synod/runtime/internal/postgres';
+import { isPool, type PostgresPool } from '@synod/runtime/internal/postgres';
 import { type CallDetails, detailsOf, type Prepared } from '../call.ts';
 import { packOperation, unpackOperation } from '../codec.ts';
 import type { Resource, ResourceCall } from '../types.ts';
@@ -63,18 +62,12 @@ const NOTHING_HELD = { async commit() {}, async abort() {} };
 export function postgresResource<Operation = unknown, Client = QueryClient>(
   pool: PoolOf<Client>,
   work: (client: Client, operation: Operation, id: string) => unknown,
-  options: {
-    /** The app's further pools. A query of `work` on one of them, or on `pool`, fails and aborts the transaction. */
-    readonly otherPools?: readonly PostgresPool[];
-  } = {},
 ): Required<Resource<Operation>> {
-  checkNodeOptions('postgresResource', options, 'otherPools');
   if (!isPool(pool) || typeof work !== 'function')
     throw new SynodError(
       'POSTGRES_INVALID',
       'postgresResource needs a pool and a function; pass new pg.Pool({ connectionString }) and async (client, operation) => { … }.',
     );
-  for (const pools of [options.otherPools ?? [], [pool as PostgresPool]]) observeRequests(pools, WorkReport.refusePool);
   const database = openDatabase(pool as PostgresPool);
   const keys = new Keys(database);
   const branches = new Map<string, Pick<Branch, 'commit' | 'abort'>>();
@@ -107,9 +100,7 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
       const branch = new Branch(database, gid, report);
       branches.set(gid, branch);
       const next = unchanged(operation);
-      const run = (client: unknown) =>
-        // A lazy query starts when it is awaited, so that must happen within `follow`.
-        report.follow(async () => await work(client as Client, next(), id));
+      const run = (client: unknown) => report.follow(() => work(client as Client, next(), id));
       return branch.prepare(call.signal, run, details?.prepareTimeoutMs).finally(() => report.end());
     },
     commit: (id, _operation, call) => finish('commit', id, call),

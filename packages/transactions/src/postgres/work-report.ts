@@ -1,53 +1,21 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import type { SynodError } from '@synod/protocol';
-import { poolUsedError } from '@synod/runtime/internal/postgres';
+import { PoolGuard } from '@synod/runtime/internal/postgres';
 import type { CallDetails } from '../call.ts';
 
 const RULE =
   'An abort does not undo statements on other connections; run them all on the client, also those of an ORM.';
 
-const current = new AsyncLocalStorage<WorkReport | undefined>();
-
 /** The resources that have logged an unused client. Work may have nothing to do, so each logs that only once. */
 const reported = new WeakSet<object>();
 
-/** Runs Synod's own code, which `work` has called, without attributing it to `work`. */
-export const outsideWork = <T>(call: () => T): T => current.run(undefined, call);
-
 /** Refuses the pools to one transaction's `work`, and logs other signs that it runs statements outside it. */
-export class WorkReport {
-  /** Set once `work` has used a pool. The transaction lacks that statement, even if `work` has caught the error. */
-  misuse: SynodError | undefined;
+export class WorkReport extends PoolGuard {
   readonly #resource: object;
   readonly #details: CallDetails | undefined;
-  #isOver = false;
-  #running = 0;
 
   constructor(resource: object, details: CallDetails | undefined) {
+    super('postgresResource');
     this.#resource = resource;
     this.#details = details;
-  }
-
-  /** Call it when the app asks a pool for a connection. It returns an error if the caller is a `work`. */
-  static refusePool(): SynodError | undefined {
-    const report = current.getStore();
-    if (!report || (report.#isOver && report.#running === 0)) return undefined;
-    report.misuse ??= poolUsedError('The function of postgresResource');
-    return report.misuse;
-  }
-
-  /** Attributes all that `work` starts to this report, until `end`. Work that outlasts an abort stays attributed. */
-  async follow<T>(work: () => Promise<T>): Promise<T> {
-    this.#running++;
-    try {
-      return await current.run(this, work);
-    } finally {
-      this.#running--;
-    }
-  }
-
-  end(): void {
-    this.#isOver = true;
   }
 
   clientUnused(): void {

@@ -1,8 +1,8 @@
-import { transactionControlIn } from '@synod/runtime/internal/postgres';
+import { transactionControlIn, unguarded } from '@synod/runtime/internal/postgres';
 import { isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { describeUnclearVote } from '../errors.ts';
 import { endedWorkError, invalidWorkError } from './errors.ts';
-import { outsideWork, type WorkReport } from './work-report.ts';
+import type { WorkReport } from './work-report.ts';
 import type { WorkSession } from './work-session.ts';
 
 /** These statements have effects that outlast a rollback, so they must not run twice. */
@@ -71,7 +71,7 @@ export async function runWork(
       return config;
     }
     const callback = typeof args.at(-1) === 'function' && (args.pop() as (error: unknown, result?: unknown) => void);
-    const result = session.misuse ? Promise.reject(session.misuse) : outsideWork(() => session.query(args[0], args[1]));
+    const result = session.misuse ? Promise.reject(session.misuse) : unguarded(() => session.query(args[0], args[1]));
     return callback ? void result.then((value) => callback(null, value), callback) : track(result);
   };
   try {

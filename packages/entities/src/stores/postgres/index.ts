@@ -25,7 +25,6 @@ import { checkEncoding, postgresSchema, STORE_LAYOUT } from './schema.ts';
 import { migrateTables } from './schema-change.ts';
 import { postgresSearch } from './search.ts';
 import { findSet, PostgresSet } from './set.ts';
-import { watchPools } from './sql-outside.ts';
 import { postgresSqlRuns } from './sql-runs.ts';
 import { postgresTrouble } from './trouble.ts';
 
@@ -40,11 +39,6 @@ export interface PostgresStoreOptions {
   readonly schema?: string;
   /** Milliseconds to wait for a connection, and then for a response before discarding the connection. Default 5,000. */
   readonly timeoutMs?: number;
-  /**
-   * The app's further pools. A function of `fromSql` that uses one of them, or the store's, fails with
-   * `POSTGRES_WORK_OUTSIDE`.
-   */
-  readonly otherPools?: readonly PostgresPool[];
 }
 
 const VIRTUAL_CLOCK =
@@ -69,11 +63,10 @@ const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresE
  * `POSTGRES_SCHEMA_IN_USE` or `POSTGRES_MIGRATION_NEEDED`.
  */
 export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions = {}): EntityStore {
-  checkNodeOptions('postgresStore', options, 'schema timeoutMs otherPools');
+  checkNodeOptions('postgresStore', options, 'schema timeoutMs');
   const { schema = 'synod', timeoutMs = 5_000 } = options;
   checkPoolOptions('postgresStore', pool, timeoutMs);
   checkSchemaName(schema);
-  watchPools(options.otherPools ?? []);
   const stores = storesOfPool(pool);
   const key = `${schema} ${timeoutMs}`;
   const store = stores.get(key) ?? createStore(pool, schema, timeoutMs);

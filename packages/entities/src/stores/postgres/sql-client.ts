@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { type PostgresClient, transactionControlIn } from '@synod/runtime/internal/postgres';
+import { PoolGuard, type PostgresClient, transactionControlIn } from '@synod/runtime/internal/postgres';
 
 export const IN_FAILED_TRANSACTION = '25P02';
 
@@ -22,6 +22,7 @@ export class LentClient {
   failure: unknown;
   readonly #client: PostgresClient;
   readonly #onLateUse: (error: SynodError) => void;
+  readonly #pools = new PoolGuard('fromSql');
   #running = 0;
   #hasCursor = false;
   #misuse: SynodError | undefined;
@@ -44,30 +45,32 @@ export class LentClient {
       set: (_, name, value) => Reflect.set(own, name, value),
     });
     try {
-      const result = await work(view);
+      const result = await this.#pools.follow(() => work(view));
       // The caller of that query may have further statements, which would be missing from the commit.
       if (this.#running > 0) throw invalidSqlError('returned during a query; await every query');
-      this.check();
+      this.#check();
       return result;
     } catch (error) {
       // An ORM may have wrapped the error that names the cause.
-      throw this.#misuse ?? error;
+      throw this.#pools.misuse ?? this.#misuse ?? error;
     } finally {
       if (this.#phase === 'running') this.#phase = 'returned';
     }
   }
 
-  /** Throws if the function has broken a rule, also after its return. */
-  check(): void {
-    if (this.#misuse) throw this.#misuse;
+  /** Call it just before the commit. It throws if the function has broken a rule, also after its return. */
+  close(): void {
+    this.#pools.end();
+    this.#check();
   }
 
-  /** Records a broken rule. The call then fails, even if the function catches the error. */
-  fail(misuse: SynodError): void {
-    this.#misuse ??= misuse;
+  #check(): void {
+    const misuse = this.#pools.misuse ?? this.#misuse;
+    if (misuse) throw misuse;
   }
 
   revoke(): void {
+    this.#pools.end();
     if (this.#phase === 'running') this.#phase = 'aborted';
   }
 

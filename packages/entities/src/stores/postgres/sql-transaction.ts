@@ -14,7 +14,6 @@ import type { EntityWrite } from '../../contract/store.ts';
 import { encodeRow, JoinedBytes } from './columns.ts';
 import type { PostgresSet, StoredSet } from './set.ts';
 import { IN_FAILED_TRANSACTION, invalidSqlError, LentClient } from './sql-client.ts';
-import { withoutPools } from './sql-outside.ts';
 
 /** The SQLSTATEs of a serialization failure and a deadlock. */
 const CONFLICTS: unknown[] = ['40001', '40P01'];
@@ -105,8 +104,7 @@ export class PostgresSqlTransaction implements SqlTransaction {
   }
 
   run(work: (client: unknown) => unknown): Promise<unknown> {
-    const lent = this.#lent;
-    return withoutPools(this.#set.database.pool, () => lent.run(work), { onRefused: (error) => lent.fail(error) });
+    return this.#lent.run(work);
   }
 
   async commit(write: EntityWrite): Promise<void> {
@@ -119,7 +117,7 @@ export class PostgresSqlTransaction implements SqlTransaction {
     const limits = [0.4, 0.9].map((share) => Math.ceil(share * database.timeoutMs));
     // An ORM may begin a query that the function has not awaited only after some ticks.
     await nextTurn();
-    this.#lent.check();
+    this.#lent.close();
     const stage = () => this.#query(STAGE, begunAt, json, bytes.all().toString('base64'), ...limits);
     const commit = () => this.#query(commitSql(database.schema, role));
     const send = () => [stage(), commit()] as const;
