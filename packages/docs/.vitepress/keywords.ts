@@ -13,7 +13,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   adapters: 'model based testing end to end e2e integration',
   ci: 'continuous integration pipeline',
   stored: 'serverless lambda optimistic locking lost update revision own database row',
-  databases: 'drizzle typeorm nestjs mysql mariadb mongodb sqlite redis cloudflare workers jsonb',
+  databases: 'drizzle prisma typeorm nestjs mysql mariadb mongodb sqlite redis cloudflare workers jsonb',
   adopt: 'existing getPersistedSnapshot',
   'small-package': 'install size production docker image omit dev dependencies',
   'first-entity': 'save persist store durable state disk snapshot per id user workflow',

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 
 const PAGE = new URL('../../../docs/book/stored.md', import.meta.url);
 
-/** Writes the files that the book's page prints as JavaScript, and returns a function that imports one of them. */
+/** Writes the files that the book's page prints as JavaScript, and returns functions that locate and import them. */
 export async function filesOfBook() {
   const folder = await emptyDirectory();
   const located = (name: string) =>
@@ -22,5 +22,13 @@ export async function filesOfBook() {
     const code = text.replace(/^import type .*$/gm, '').replace(/(?<= from ')[^']+(?=';$)/gm, located);
     await writeFile(join(folder, `${name}.mjs`), transformSync(`${name}.ts`, code, { tsconfig: false }).code);
   }
-  return (name: string) => import(/* @vite-ignore */ pathToFileURL(join(folder, `${name}.mjs`)).href);
+  const urlOf = (name: string) => pathToFileURL(join(folder, `${name}.mjs`)).href;
+  return { urlOf, importFile: (name: string) => import(/* @vite-ignore */ urlOf(name)) };
+}
+
+/** The first block in `language` below a heading of the page of recipes. */
+export async function blockOfRecipe(heading: string, language: string): Promise<string> {
+  const page = await readFile(new URL('databases.md', PAGE), 'utf8');
+  const [, block] = new RegExp(`^## ${heading}.*?^\`{3}${language}\n(.*?)^\`{3}$`, 'ms').exec(page) ?? [];
+  return block ?? expect.fail(`The recipe for ${heading} has no block of ${language}.`);
 }

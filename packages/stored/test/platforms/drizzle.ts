@@ -1,6 +1,8 @@
 import type { StoredMachine, StoredRows } from '@synod/stored';
 import { and, eq, lte } from 'drizzle-orm';
+import { drizzle } from 'drizzle-orm/node-postgres';
 import { bigint, integer, json, type PgDatabase, type PgQueryResultHKT, pgTable, text } from 'drizzle-orm/pg-core';
+import pg from 'pg';
 import type { order } from './order.ts';
 
 export const payments = pgTable('payments', { orderId: text('order_id').primaryKey() });
@@ -12,6 +14,8 @@ export const table = pgTable('orders', {
   revision: integer('revision').notNull().default(0),
   wakeAt: bigint('wake_at', { mode: 'number' }),
 });
+
+export const open = (connectionString: string) => drizzle(new pg.Pool({ connectionString }).on('error', console.error));
 
 /** The database, or one of its transactions. */
 type Database = PgDatabase<PgQueryResultHKT>;

@@ -1,8 +1,10 @@
 import type { StoredRows } from '@synod/stored';
-import type { Collection } from 'mongodb';
+import { type Collection, MongoClient } from 'mongodb';
 import type { order } from './order.ts';
 
 export type Orders = Collection<{ _id: string; snapshot: unknown; revision?: number | null; wakeAt: number | null }>;
+
+export const open = async (url: string): Promise<Orders> => (await MongoClient.connect(url)).db().collection('orders');
 
 export const orderRows = (collection: Orders): StoredRows<typeof order, number> => ({
   async load(_id) {

@@ -1,10 +1,13 @@
 import type { StoredRows } from '@synod/stored';
-import type { Connection, ResultSetHeader, RowDataPacket } from 'mysql2/promise';
+import { type Connection, createPool, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
 import type { order } from './order.ts';
 
 export const SCHEMA = `CREATE TABLE orders (
-  id varchar(255) PRIMARY KEY, snapshot longtext, revision int NOT NULL DEFAULT 0, wake_at bigint, INDEX (wake_at)
+  id varchar(255) /*!80017 COLLATE utf8mb4_0900_bin */ /*M! COLLATE utf8mb4_nopad_bin */ PRIMARY KEY,
+  snapshot longtext, revision int NOT NULL DEFAULT 0, wake_at bigint, INDEX (wake_at)
 ) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`;
+
+export const open = (url: string) => createPool(url);
 
 export const orderRows = (db: Connection): StoredRows<typeof order, number> => ({
   async load(id) {

@@ -1,16 +1,13 @@
 /** @module-tag exhaustive */
 
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { storedMachine } from '@synod/stored';
-import { emptyDirectory } from '@synod/test-support/command/synod';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
 import { drizzle } from 'drizzle-orm/node-postgres';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { fromPromise } from 'xstate';
-import { bundleInto } from './bundle.ts';
 import { dueOrders, orderRows, pay, payments, table } from './drizzle.ts';
 import { order } from './order.ts';
+import { startProcesses } from './processes.ts';
 import { EXPECTED_REPORT, runScenario } from './scenario.ts';
 
 const SCHEMA = `
@@ -47,20 +44,6 @@ describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', ()
     return { db, orders, row, notify, seen };
   }
 
-  async function startProcesses(count: number) {
-    const program = await bundleInto(await emptyDirectory(), 'drizzle-process', 'node');
-    const start = async () => {
-      const child = fork(program, [server.url], { execArgv: [] });
-      const exit = once(child, 'exit');
-      onTestFinished(async () => void (child.kill('SIGKILL') && (await exit)));
-      const ended = () => exit.then(([code]) => Promise.reject(new Error(`The process has ended with ${code}.`)));
-      const next = async () => (await Promise.race([once(child, 'message'), ended()]))[0];
-      await next();
-      return { child, exit, next };
-    };
-    return Promise.all(Array.from({ length: count }, start));
-  }
-
   it('runs the scenario in a jsonb column', async () => {
     const db = await emptyDatabase();
     await db.execute('ALTER TABLE orders ALTER snapshot TYPE jsonb');
@@ -71,11 +54,11 @@ describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', ()
 
   it('stores all events of three processes, and runs each action once', async () => {
     const { row } = await openShop();
-    const reports = (await startProcesses(3)).map(({ child, next }) => {
-      child.send(Array.from({ length: 40 }, () => 'ADD'));
+    const reports = (await startProcesses(3, './drizzle.ts', server.url)).map(({ child, next }) => {
+      child.send({ id: '1', types: Array.from({ length: 40 }, () => 'ADD') });
       return next();
     });
-    expect(await Promise.all(reports)).toEqual([{ notices: 40 }, { notices: 40 }, { notices: 40 }]);
+    expect(await Promise.all(reports)).toMatchObject([{ notices: 40 }, { notices: 40 }, { notices: 40 }]);
     expect(await row()).toMatchObject({ snapshot: { context: { count: 120 } } });
   });
 
@@ -101,8 +84,8 @@ describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', ()
   it('calls the promise of a killed process again, once its time limit has passed', async () => {
     let now = Date.now();
     const { db, orders, row, notify, seen } = await openShop(() => now);
-    for (const { child, exit, next } of await startProcesses(1)) {
-      child.send(['PAY']);
+    for (const { child, exit, next } of await startProcesses(1, './drizzle.ts', server.url)) {
+      child.send({ id: '1', types: ['PAY'] });
       expect(await next()).toBe('charging');
       child.kill('SIGKILL');
       await exit;

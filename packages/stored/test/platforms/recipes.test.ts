@@ -1,59 +1,33 @@
 /** @module-tag slow */
 /** @module-tag core */
 
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { storedMachine } from '@synod/stored';
 import { testRows } from '@synod/stored/test';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
-import { drizzle as drizzleOnPg } from 'drizzle-orm/node-postgres';
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js';
-import { MongoClient } from 'mongodb';
-import { createConnection, createPool } from 'mysql2/promise';
+import { createConnection } from 'mysql2/promise';
 import type { Pool } from 'pg';
 import postgresJs from 'postgres';
-import { createClient, type RedisClientType } from 'redis';
-import { DataSource } from 'typeorm';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Table } from '../rows.ts';
-import { filesOfBook } from './book.ts';
-import { bundleInto } from './bundle.ts';
+import { blockOfRecipe, filesOfBook } from './book.ts';
 import * as drizzle from './drizzle.ts';
 import * as mongodb from './mongodb.ts';
 import * as mysql from './mysql.ts';
 import { order } from './order.ts';
+import { expectTwoProcesses } from './processes.ts';
 import { type Recipe, tryRecipe } from './recipe.ts';
 import * as redis from './redis.ts';
 import { EXPECTED_REPORT } from './scenario.ts';
 import { startMariaDb, startMongo, startRedis } from './servers.ts';
+import * as sqlite from './sqlite.ts';
+import { expectTransactions } from './transactions.ts';
 import * as typeorm from './typeorm.ts';
 
 // The recipes of the book on their databases. That for pg is read from its page. The pages copy the others from the
 // files of this folder, and a test of the docs compares the copies.
-
-/** Eight clients create rows in transactions: their own, and then the same ones, to which each also sends an event. */
-async function expectTransactions(
-  rows: Recipe['rows'],
-  transact: (work: (rows: Recipe['rows']) => Promise<unknown>) => Promise<unknown>,
-) {
-  const orders = storedMachine({ machine: order, ...rows });
-  const defer = () => {};
-  const shared = Array.from({ length: 10 }, (_, at) => `shared ${at}`);
-  const client = async (_: unknown, at: number) => {
-    for (let count = 0; count < 5; count++)
-      await transact((rows) => orders.create(`own ${count} ${at}`, undefined, { rows, defer }));
-    for (const id of shared)
-      await transact(async (rows) => {
-        await orders.create(id, undefined, { rows, defer });
-        await orders.send(id, { type: 'ADD' }, { rows, defer });
-      });
-  };
-  const results = await Promise.allSettled(Array.from({ length: 8 }, client));
-  expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
-  for (const id of shared) expect((await orders.get(id))?.snapshot.context.count).toBe(8);
-}
 
 const expectCorrect = async (recipe: Recipe) => expect(await tryRecipe(recipe)).toEqual(EXPECTED_REPORT);
 
@@ -74,17 +48,19 @@ describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
     const { remove } = await emptyDatabase();
     vi.stubEnv('DATABASE_URL', server.url);
     onTestFinished(() => void vi.unstubAllEnvs());
-    const importFile = await filesOfBook();
+    const { importFile, urlOf } = await filesOfBook();
     const { pool, rowsOn, orders } = await importFile('orders');
     onTestFinished(() => pool.end());
-    return { pool: pool as Pool, rows: rowsOn(pool) as Recipe['rows'], orders, remove, importFile };
+    return { pool: pool as Pool, rows: rowsOn(pool) as Recipe['rows'], orders, remove, importFile, urlOf };
   }
 
   it('the recipe for pg is correct', async () => {
-    const { pool, rows, remove } = await openBook();
+    const { pool, rows, remove, urlOf } = await openBook();
     const findDue = async (now: number) =>
       (await pool.query('SELECT id FROM orders WHERE wake_at <= $1', [now])).rows.map(({ id }) => id);
     await expectCorrect({ rows, findDue, remove, insert: (id) => pool.query('INSERT INTO orders VALUES ($1)', [id]) });
+    const recipe = `import { pool, rowsOn } from '${urlOf('orders')}'; export const open = () => pool, orderRows = rowsOn;`;
+    await expectTwoProcesses(`data:text/javascript,${encodeURIComponent(recipe)}`, '', rows);
   });
 
   it('testRows finds that jsonb reorders keys', async () => {
@@ -110,9 +86,8 @@ describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
     const { pool, remove } = await emptyDatabase();
     await pool.query(`CREATE TABLE orders (
       id text PRIMARY KEY, status text NOT NULL, snapshot json, revision integer NOT NULL DEFAULT 0, wake_at bigint)`);
-    const client = postgresJs(server.url);
-    onTestFinished(() => client.end());
-    const db = driver === 'pg' ? drizzleOnPg(pool) : drizzleOnPostgresJs(client);
+    const db = driver === 'pg' ? drizzle.open(server.url) : drizzleOnPostgresJs(postgresJs(server.url));
+    onTestFinished(() => db.$client.end());
     await expectCorrect({
       rows: drizzle.orderRows(db),
       findDue: (now) => drizzle.dueOrders(db, now),
@@ -123,13 +98,14 @@ describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
     const { rows } = await pool.query("SELECT snapshot->'context'->'count' AS count FROM orders WHERE id = 'busy'");
     expect(rows).toEqual([{ count: 20 }]);
     await expectTransactions(drizzle.orderRows(db), (work) => db.transaction((tx) => work(drizzle.orderRows(tx))));
+    if (driver === 'pg') await expectTwoProcesses('./drizzle.ts', server.url, drizzle.orderRows(db));
   });
 
   it('the recipe for TypeORM is correct', async () => {
     const { remove } = await emptyDatabase();
-    const source = new DataSource({ type: 'postgres', url: server.url, entities: [typeorm.Order], synchronize: true });
-    const { manager } = await source.initialize();
-    onTestFinished(() => source.destroy());
+    const manager = await typeorm.open(server.url);
+    onTestFinished(() => manager.dataSource.destroy());
+    await manager.dataSource.synchronize();
     await expectCorrect({
       rows: typeorm.orderRows(manager),
       findDue: (now) => typeorm.dueOrders(manager, now),
@@ -139,6 +115,7 @@ describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
     await expectTransactions(typeorm.orderRows(manager), (work) =>
       manager.transaction((tx) => work(typeorm.orderRows(tx))),
     );
+    await expectTwoProcesses('./typeorm.ts', server.url, typeorm.orderRows(manager));
   });
 });
 
@@ -147,7 +124,7 @@ it('the recipe for MySQL is correct on MariaDB, also in transactions', async (co
   const connection = await createConnection(url);
   onTestFinished(() => connection.end());
   for (const statement of ['CREATE DATABASE shop', 'USE shop', mysql.SCHEMA]) await connection.query(statement);
-  const pool = createPool(`${url}/shop`);
+  const pool = mysql.open(`${url}/shop`);
   onTestFinished(() => pool.end());
   await expectCorrect({
     rows: mysql.orderRows(pool),
@@ -157,8 +134,10 @@ it('the recipe for MySQL is correct on MariaDB, also in transactions', async (co
   });
 
   const orders = storedMachine({ machine: order, ...mysql.orderRows(pool) });
-  await orders.create('a');
-  expect((await orders.create('A')).isRepeat).toBe(false);
+  const ids = ['a', 'A', 'a ', 'á', '🍵', '🍩'];
+  for (const id of ids) expect([id, (await orders.create(id)).isRepeat]).toEqual([id, false]);
+  expect(await mysql.dueOrders(pool, Number.MAX_SAFE_INTEGER)).toEqual(expect.arrayContaining(ids));
+  await expectTwoProcesses('./mysql.ts', `${url}/shop`, mysql.orderRows(pool));
   await expectTransactions(mysql.orderRows(pool), async (work) => {
     const client = await pool.getConnection();
     try {
@@ -179,8 +158,25 @@ it('the recipe for MySQL is correct on MariaDB, also in transactions', async (co
   expect((await orders.wake('a')).snapshot.context.count).toBe(2);
 });
 
+it("the book's upgrade of a table on MySQL keeps its rows, and tells ids apart by trailing spaces", async (context) => {
+  const connection = await createConnection(await startMariaDb(context));
+  onTestFinished(() => connection.end());
+  const released = `CREATE TABLE orders (
+    id varchar(255) PRIMARY KEY, snapshot longtext, revision int NOT NULL DEFAULT 0, wake_at bigint, INDEX (wake_at)
+  ) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`;
+  for (const statement of ['CREATE DATABASE shop', 'USE shop', released]) await connection.query(statement);
+  const orders = storedMachine({ machine: order, ...mysql.orderRows(connection) });
+  const counts = () => Promise.all(['a', 'a ', 'A'].map(async (id) => (await orders.get(id))?.snapshot.context.count));
+  await orders.create('a');
+  await orders.send('a', { type: 'ADD' });
+  expect(await counts()).toEqual([1, 1, undefined]);
+  await connection.query(await blockOfRecipe('MySQL', 'sql'));
+  await orders.create('a ');
+  expect(await counts()).toEqual([1, 0, undefined]);
+});
+
 it("the book's order charges once if a charge outlasts its time, and the customer pays again", async () => {
-  const { machine, provider } = await (await filesOfBook())('order');
+  const { machine, provider } = await (await filesOfBook()).importFile('order');
   const calls: { idempotencyKey: string; signal: AbortSignal }[] = [];
   provider.charge = (call: (typeof calls)[number]) => (calls.push(call) === 1 ? new Promise(() => {}) : undefined);
   const orders = new Table().open(machine, { actors: { charge: { timeoutMs: 1 } } });
@@ -194,16 +190,22 @@ it("the book's order charges once if a charge outlasts its time, and the custome
 });
 
 it('the recipe for SQLite is correct', async () => {
-  const folder = await emptyDirectory();
-  const program = await bundleInto(folder, 'sqlite-process', 'node');
-  const { stdout } = await promisify(execFile)(process.execPath, [program, join(folder, 'shop.db')]);
-  expect(JSON.parse(stdout)).toEqual(EXPECTED_REPORT);
+  const path = join(await emptyDirectory(), 'shop.db');
+  using db = sqlite.open(path);
+  db.exec(sqlite.SCHEMA);
+  await expectCorrect({
+    rows: sqlite.orderRows(db),
+    findDue: (now) => sqlite.dueOrders(db, now),
+    remove: (id) => db.prepare('DELETE FROM orders WHERE id = ?').run(id),
+    insert: (id) => db.prepare('INSERT INTO orders (id) VALUES (?)').run(id),
+  });
+  await expectTwoProcesses('./sqlite.ts', path, sqlite.orderRows(db));
 });
 
 it('the recipe for MongoDB is correct, also for a revision that is missing, null or 0', async (context) => {
-  const client = await MongoClient.connect(await startMongo(context));
-  onTestFinished(() => client.close());
-  const collection: mongodb.Orders = client.db('shop').collection('orders');
+  const url = `${await startMongo(context)}/shop`;
+  const collection = await mongodb.open(url);
+  onTestFinished(() => collection.db.client.close());
   for (const fields of [{}, { revision: null }, { revision: 0 }]) {
     await collection.deleteMany();
     await expectCorrect({
@@ -215,11 +217,12 @@ it('the recipe for MongoDB is correct, also for a revision that is missing, null
   }
   // The snapshot is a document that queries can read, and its Date is one of MongoDB.
   expect(await collection.distinct('_id', { 'snapshot.context.deliverAt': { $type: 'date' } })).toEqual(['quote']);
+  await expectTwoProcesses('./mongodb.ts', url, mongodb.orderRows(collection));
 });
 
 it('the recipe for Redis is correct', async (context) => {
-  const client: RedisClientType = createClient({ url: await startRedis(context) });
-  await client.connect();
+  const url = await startRedis(context);
+  const client = await redis.open(url);
   onTestFinished(() => client.close());
   await expectCorrect({
     rows: redis.orderRows(client),
@@ -227,4 +230,5 @@ it('the recipe for Redis is correct', async (context) => {
     remove: (id) => redis.removeOrder(client, id),
     insert: (id) => client.hSet(`order:${id}`, 'customer', 'Ada'),
   });
+  await expectTwoProcesses('./redis.ts', url, redis.orderRows(client));
 });

@@ -1,5 +1,5 @@
 import type { StoredRows } from '@synod/stored';
-import type { RedisClientType } from 'redis';
+import { createClient, type RedisClientType } from 'redis';
 import type { order } from './order.ts';
 
 const SAVE = `
@@ -9,6 +9,12 @@ const SAVE = `
   redis.call('HSET', KEYS[1], 'snapshot', snapshot, 'revision', nextRevision)
   if wakeAt == '' then redis.call('ZREM', KEYS[2], id) else redis.call('ZADD', KEYS[2], wakeAt, id) end
   return 1`;
+
+export async function open(url: string): Promise<RedisClientType> {
+  const redis: RedisClientType = createClient({ url });
+  // Without a listener, a lost connection would end the process.
+  return redis.on('error', console.error).connect();
+}
 
 export const orderRows = (redis: RedisClientType): StoredRows<typeof order, number> => ({
   async load(id) {

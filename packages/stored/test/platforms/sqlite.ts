@@ -1,9 +1,11 @@
-import type { DatabaseSync } from 'node:sqlite';
+import { DatabaseSync } from 'node:sqlite';
 import type { StoredRows } from '@synod/stored';
 import type { order } from './order.ts';
 
-export const SCHEMA = `CREATE TABLE orders (
-  id TEXT PRIMARY KEY, snapshot TEXT, revision INTEGER NOT NULL DEFAULT 0, wake_at INTEGER)`;
+export const SCHEMA = `PRAGMA journal_mode = WAL;
+  CREATE TABLE orders (id TEXT PRIMARY KEY, snapshot TEXT, revision INTEGER NOT NULL DEFAULT 0, wake_at INTEGER)`;
+
+export const open = (path: string) => new DatabaseSync(path, { timeout: 10_000 });
 
 export const orderRows = (db: DatabaseSync): StoredRows<typeof order, number> => ({
   load(id) {

@@ -1,5 +1,5 @@
 import type { StoredRows } from '@synod/stored';
-import { type EntityManager, EntitySchema, LessThanOrEqual } from 'typeorm';
+import { DataSource, type EntityManager, EntitySchema, LessThanOrEqual } from 'typeorm';
 import type { order } from './order.ts';
 
 export const Order = new EntitySchema<{ id: string; snapshot: object | null; revision: number; wakeAt: Date | null }>({
@@ -11,6 +11,10 @@ export const Order = new EntitySchema<{ id: string; snapshot: object | null; rev
     wakeAt: { type: 'timestamptz', nullable: true },
   },
 });
+
+export async function open(url: string): Promise<EntityManager> {
+  return (await new DataSource({ type: 'postgres', url, entities: [Order] }).initialize()).manager;
+}
 
 export const orderRows = (manager: EntityManager): StoredRows<typeof order, number> => ({
   load: (id) => manager.findOneBy(Order, { id }),

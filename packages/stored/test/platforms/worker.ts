@@ -5,7 +5,7 @@ import type { OrderTable } from './worker-table.ts';
 
 export interface Env {
   readonly ORDERS: { getByName(name: string): OrderTable };
-  readonly PAYMENTS: { fetch(url: string): Promise<Response> };
+  readonly PAYMENTS: { fetch(url: string, init: RequestInit): Promise<Response> };
 }
 
 export const orderRows = (table: OrderTable): StoredRows<typeof order, number> => ({
@@ -14,8 +14,14 @@ export const orderRows = (table: OrderTable): StoredRows<typeof order, number> =
 });
 
 function ordersOf(env: Env) {
-  const charge = fromPromise(async () => (await env.PAYMENTS.fetch('http://payments/charge')).text());
-  return storedMachine({ machine: order.provide({ actors: { charge } }), ...orderRows(env.ORDERS.getByName('shop')) });
+  const charge = fromPromise(async ({ signal }) => {
+    return (await env.PAYMENTS.fetch('http://payments/charge', { signal })).text();
+  });
+  return storedMachine({
+    machine: order.provide({ actors: { charge } }),
+    ...orderRows(env.ORDERS.getByName('shop')),
+    actors: { charge: { timeoutMs: 20_000 } },
+  });
 }
 
 export default {
@@ -26,5 +32,10 @@ export default {
     const event: OrderEvent = await request.json();
     const { snapshot } = await orders.send(id, event, { defer: (effects) => ctx.waitUntil(effects()) });
     return Response.json(snapshot.value);
+  },
+
+  async scheduled(_trigger: unknown, env: Env): Promise<void> {
+    const orders = ordersOf(env);
+    for (const id of await env.ORDERS.getByName('shop').due(Date.now())) await orders.wake(id).catch(console.error);
   },
 };

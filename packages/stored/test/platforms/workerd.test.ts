@@ -25,29 +25,43 @@ beforeAll(async () => {
 });
 afterAll(() => rm(installation, { recursive: true, force: true }));
 
-/** The worker has no flag `nodejs_compat`, and reaches no server but that of payments. */
+/** A worker without the flag `nodejs_compat`, and with the earliest date that the book allows. */
+const workerOf = (name: string, fields: string) => `
+    (name = "${name}", worker = (
+      modules = [(name = "main", esModule = embed "worker-main.mjs")],
+      compatibilityDate = "2024-10-14",
+      bindings = [
+        (name = "ORDERS", durableObjectNamespace = (className = "OrderTable", serviceName = "shop")),
+        (name = "PAYMENTS", service = "payments"),
+      ],
+      ${fields}
+    )),`;
+
+const TABLE = `
+      durableObjectNamespaces = [(className = "OrderTable", uniqueKey = "orders", enableSql = true)],
+      durableObjectStorage = (localDisk = "disk"),`;
+
+/** Two workers share the table, as two instances do. They reach no server but that of payments. */
 const configOf = (paymentsHost: string) => `
 using Workerd = import "/workerd/workerd.capnp";
 const config :Workerd.Config = (
-  sockets = [(name = "http", address = "127.0.0.1:0", http = (), service = "shop")],
+  sockets = [
+    (name = "shop", address = "127.0.0.1:0", http = (), service = "shop"),
+    (name = "second", address = "127.0.0.1:0", http = (), service = "second"),
+  ],
   services = [
     (name = "internet", network = (allow = [])),
     (name = "payments", external = (address = "${paymentsHost}", http = ())),
-    (name = "shop", worker = (
-      modules = [(name = "main", esModule = embed "worker-main.mjs")],
-      compatibilityDate = "2025-09-01",
-      durableObjectNamespaces = [(className = "OrderTable", uniqueKey = "orders", enableSql = true)],
-      durableObjectStorage = (localDisk = "disk"),
-      bindings = [(name = "ORDERS", durableObjectNamespace = "OrderTable"), (name = "PAYMENTS", service = "payments")],
-    )),
+    ${workerOf('shop', TABLE)}
+    ${workerOf('second', '')}
     (name = "disk", disk = (path = ".", writable = true)),
   ],
 );`;
 
-/** Starts the worker until the end of the test, and returns a function that asks it. */
+/** Starts the workers until the end of the test, and returns a function that asks one of them. */
 async function startWorker(charge: () => Promise<Response>) {
   const folder = await emptyDirectory();
-  await bundleInto(folder, 'worker-main', 'browser');
+  await bundleInto(folder, 'worker-main');
   await writeFile(join(folder, 'config.capnp'), configOf(new URL(await serveHandler(charge)).host));
   const program: string = createRequire(join(installation, 'package.json'))('workerd').default;
   const args = ['serve', 'config.capnp', '--control-fd', '3'];
@@ -55,11 +69,16 @@ async function startWorker(charge: () => Promise<Response>) {
   onTestFinished(async () => {
     if (child.kill('SIGKILL')) await once(child, 'exit');
   });
-  const port = await new Promise((resolve, reject) => {
-    createInterface(child.stdio[3] as Readable).once('line', (line) => resolve(JSON.parse(line).port));
+  const ports = new Map<string, number>();
+  await new Promise<void>((resolve, reject) => {
+    createInterface(child.stdio[3] as Readable).on('line', (line) => {
+      const { socket, port } = JSON.parse(line);
+      if (ports.set(socket, port).size === 2) resolve();
+    });
     child.once('close', (code) => reject(new Error(`workerd has ended with ${code}.`)));
   });
-  return async (path: string, init?: RequestInit) => (await fetch(`http://127.0.0.1:${port}/${path}`, init)).json();
+  return async (path: string, init?: RequestInit, worker = 'shop') =>
+    (await fetch(`http://127.0.0.1:${ports.get(worker)}/${path}`, init)).json();
 }
 
 it("a stored machine passes testRows and runs the scenario in workerd, without Node's APIs", async () => {
@@ -79,4 +98,17 @@ it('with defer and waitUntil, a worker answers first, and then stores the result
   waiting[0]?.(new Response('receipt'));
   await expect.poll(() => ask('1')).toMatchObject({ snapshot: { value: 'paid', context: { receipt: 'receipt' } } });
   expect(waiting).toHaveLength(1);
+});
+
+it('two workers store all events of overlapping requests', async () => {
+  const ask = await startWorker(async () => new Response('unused'));
+  await ask('1', { method: 'PUT' });
+  const add = { method: 'POST', body: JSON.stringify({ type: 'ADD' }) };
+  await Promise.all(Array.from({ length: 60 }, (_, at) => ask('1', add, at % 2 ? 'shop' : 'second')));
+  expect(await ask('1')).toMatchObject({ snapshot: { context: { count: 60 } } });
+});
+
+it("the worker's trigger wakes the rows that are due", async () => {
+  const ask = await startWorker(async () => new Response('unused'));
+  expect(await ask('trigger')).toMatchObject({ snapshot: { value: 'expired' } });
 });
