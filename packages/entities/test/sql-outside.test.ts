@@ -79,7 +79,7 @@ it('leaves the pool to other code while a function runs', async () => {
 it('leaves the pool to what the function has started, once the transaction has ended', async () => {
   const guard = new PoolGuard('fromSql');
   const { promise: ended, resolve } = Promise.withResolvers<void>();
-  const { later } = await call(() => ({ later: ended.then(lazyQuery) }), guard);
+  const { later } = await guard.follow(() => ({ later: ended.then(lazyQuery) }));
   guard.end();
   resolve();
   expect([await later, guard.misuse]).toEqual(['ran', undefined]);

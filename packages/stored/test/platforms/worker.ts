@@ -14,7 +14,7 @@ export const orderRows = (table: OrderTable): StoredRows<typeof order, number> =
 });
 
 function ordersOf(env: Env) {
-  const charge = fromPromise(async ({ signal }) => {
+  const charge = fromPromise<string>(async ({ signal }) => {
     return (await env.PAYMENTS.fetch('http://payments/charge', { signal })).text();
   });
   return storedMachine({
