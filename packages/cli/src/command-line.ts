@@ -1,3 +1,4 @@
+import { trackInputs } from '@synod/files/internal';
 import { isSynodError, type SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import { exitCode, Output } from '@synod/terminal/output';
@@ -60,6 +61,7 @@ async function programFor(name: string | undefined): Promise<Command> {
 
 /** Runs one command. Prints an error to stderr and sets the exit code of the process. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
+  trackInputs();
   const program = await programFor(args[0]);
   const run = () => program.parseAsync(withNestedHelp(withPlayedProtocol(args)), { from: 'user' });
   try {

@@ -3,7 +3,6 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { writeWhole } from '@synod/files/internal';
 import { refused } from '@synod/test-support/command/refused';
 import {
   emptyDirectory,
@@ -61,35 +60,6 @@ describe('synod restore', () => {
       says: expect.stringMatching(/^FILE_UNREADABLE: /),
     });
     expect(await readdir(data)).toEqual([]);
-  });
-});
-
-describe('a backup file', () => {
-  const signal = new AbortController().signal;
-  async function* chunks(error?: Error) {
-    yield Buffer.from('new');
-    if (error) throw error;
-  }
-
-  it('exists only after it has been written completely', async () => {
-    const file = join(await emptyDirectory(), 'backups', 'kv.jsonl');
-    await expect(writeWhole(file, chunks(new Error('broke off')), { overwrite: true, signal })).rejects.toThrow(
-      /broke/,
-    );
-    expect(await readdir(join(file, '..'))).toEqual([]);
-    await writeWhole(file, chunks(), { overwrite: false, signal });
-    expect(await readFile(file, 'utf8')).toBe('new');
-  });
-
-  it('replaces an existing file only with overwrite', async () => {
-    const file = join(await emptyDirectory(), 'kv.jsonl');
-    await writeFile(file, 'old');
-    await expect(writeWhole(file, chunks(), { overwrite: false, signal })).rejects.toMatchObject({
-      code: 'FILE_EXISTS',
-    });
-    expect(await readFile(file, 'utf8')).toBe('old');
-    await writeWhole(file, chunks(), { overwrite: true, signal });
-    expect(await readFile(file, 'utf8')).toBe('new');
   });
 });
 

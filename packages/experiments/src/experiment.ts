@@ -28,6 +28,6 @@ export async function runExperiment<TOptions, TReport>(
   const report = await experiment.measure(options, output);
   output.result(experiment.describe(report), report);
   if (options.svg === undefined) return;
-  writeText(options.svg, await experiment.draw(report));
+  writeText(options.svg, await experiment.draw(report), { replaces: 'SVG picture' });
   output.remark(`Wrote ${options.svg}`);
 }

@@ -1,5 +1,3 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { isSynodError, SynodError } from '@synod/protocol';
 
 export function unreadable(path: string, cause: unknown): SynodError {
@@ -13,19 +11,6 @@ const WHY_UNREADABLE: Readonly<Record<string, string>> = {
   EISDIR: 'It is a directory; give the path of a file',
   EACCES: 'Its permissions do not allow it',
 };
-
-/**
- * Writes a text file and creates its directories.
- * @throws SynodError `FILE_UNWRITABLE`.
- */
-export function writeText(path: string, text: string): void {
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-  } catch (cause) {
-    throw unwritable(path, cause);
-  }
-}
 
 export const unwritable = (path: string, cause: unknown): SynodError =>
   new SynodError('FILE_UNWRITABLE', `Cannot write ${path} (${codeOf(cause)}); choose another path.`, { cause });

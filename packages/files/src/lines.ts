@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { unreadable } from './files.ts';
+import { noteInput } from './inputs.ts';
 import type { FileLimit } from './text/limits.ts';
 import { LineReader } from './text/line-reader.ts';
 
@@ -10,6 +11,7 @@ const CHUNK = 1024 * 1024;
  * @throws SynodError `FILE_UNREADABLE`.
  */
 export function* linesOf(path: string, limit?: FileLimit): Generator<string> {
+  noteInput(path);
   let file: number;
   try {
     file = openSync(path, 'r');

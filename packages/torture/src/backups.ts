@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { restoreCluster } from '@synod/cluster/backup/restore';
 import { kvKind, type LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { Launcher } from '@synod/cluster/launcher/launcher';
-import { writeWhole } from '@synod/files/internal';
+import { writeChunks } from '@synod/files/internal';
 import { readKvBackup } from '@synod/kv';
 import type { Output } from '@synod/terminal/output';
 import { longTimeoutClient, newClient, OperationRecorder } from './clients.ts';
@@ -51,7 +51,7 @@ export class RestoreCheck {
     while (!signal.aborted) {
       const begunAt = this.#recorder.now;
       try {
-        await writeWhole(file, newClient(Object.values(apis())).backup(), { overwrite: false, signal });
+        await writeChunks(file, newClient(Object.values(apis())).backup(), { isPrivate: true, signal });
         this.taken.push({ file, begunAt, endedAt: this.#recorder.now });
         return;
       } catch {

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { kvKind, type LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { Launcher } from '@synod/cluster/launcher/launcher';
-import { writeText } from '@synod/files/internal';
+import { beginWrite, writeText } from '@synod/files/internal';
 import { readKvBackup } from '@synod/kv';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { formatCount, type Output, paint } from '@synod/terminal/output';
@@ -44,12 +44,12 @@ export async function runTorture(options: TortureOptions, output: Output): Promi
   const directory = await prepareRunDirectory(options.data);
   const file = options.out ?? join(directory, 'history.jsonl');
   // Fails now rather than after the run if the file cannot be written.
-  writeText(resolve(file), '');
+  beginWrite(resolve(file), { replaces: 'history' }).discard();
   output.remark(
     `${repeatCommandOf(plan)}\nData in ${directory}. Ctrl-C ends the faults and checks what was done so far.`,
   );
   const history = await new KvTortureRun(plan, directory, options, output).finished();
-  writeText(resolve(file), encodeHistory(history));
+  writeText(resolve(file), encodeHistory(history), { replaces: 'history' });
   const judgement = requireFaults(await judged(history, output), history);
   const isKept = options.data !== undefined || judgement.verdict !== 'linearizable';
   if (!isKept) await rm(directory, { recursive: true, force: true });

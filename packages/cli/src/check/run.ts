@@ -231,7 +231,7 @@ export function saveRun(
 ): void {
   const file = result && counterexampleFile(about, result, all);
   if (!file) return output.remark('Nothing was saved: no run shows a violation or the requested property.');
-  writeText(path, encodeCounterexample(file));
+  writeText(path, encodeCounterexample(file), { replaces: 'saved run' });
   const shown = relative('', path) || path;
   const command = `synod replay ${shown}${module === undefined ? '' : ` --module ${module}`}`;
   output.remark(

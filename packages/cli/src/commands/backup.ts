@@ -26,7 +26,7 @@ export function addBackupCommands(program: Command): void {
   )
     .description('save all keys of the running key-value store, as they are at one moment')
     .option('--prefix <prefix>', 'save only the keys with this prefix')
-    .option('--overwrite', 'replace the file if it exists')
+    .option('--overwrite', 'replace an earlier backup')
     .addHelpText(
       'after',
       '\nExamples:\n  synod kv backup kv.jsonl\n  synod kv backup - | gzip > kv.jsonl.gz\n\nTo back up the data directory of an app, use "synod copy".',

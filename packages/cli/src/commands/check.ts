@@ -5,6 +5,7 @@ import { type Command, Option } from 'commander';
 import { runIfMachine, runIfProject, withAppOptions } from '../app/dispatch.ts';
 import type { CheckCommandOptions } from '../check/run.ts';
 import { groupFlags } from '../help.ts';
+import { outputPath } from './output-path.ts';
 import { NATS_EXIT_STATUS_HELP } from './worker.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;
@@ -75,7 +76,7 @@ export function addCheckCommand(program: Command): void {
     .option(
       '--save <file>',
       'file for synod replay: the first counterexample of a protocol, or each run that the report of a machine shows; for a folder, each name gets that of its machine',
-      parseFilePath,
+      outputPath('saved run'),
     )
     .option('--no-save', 'for a machine: do not save each violation as synod-check-MACHINE.json')
     .option(

@@ -217,7 +217,7 @@ function addTransferCommands(entities: Command): void {
     'shop.jsonl.gz --data data',
   ])
     .argument('<file>', 'the file to write, with gzip if it ends in .gz; "-" is standard output', parseFilePath)
-    .option('--overwrite', 'replace the file if it exists')
+    .option('--overwrite', 'replace an earlier export')
     .action(async (file, flags) => (await import('../entities/transfer.ts')).runExport(file, flags));
 
   addCommand(entities, 'import', 'fill an empty store from an export, whole or not at all', [

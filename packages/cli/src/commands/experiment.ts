@@ -1,7 +1,8 @@
 import { type Experiment, type ExperimentOptions, runExperiment } from '@synod/experiments/experiment';
-import { parseFilePath, wholeNumber } from '@synod/terminal/options';
+import { wholeNumber } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
+import { outputPath } from './output-path.ts';
 
 const EXIT_HELP = `
 Exit status:
@@ -32,7 +33,7 @@ export function addExperimentCommand(program: Command): void {
     )
     .option('--runs <count>', 'simulated runs of each kind', wholeNumber(1, 100_000), 500)
     .option('--seed <number>', 'seed of the first run', wholeNumber(0, 2 ** 32 - 1), 1)
-    .option('--save <file>', 'save the run that never decides, for synod replay', parseFilePath);
+    .option('--save <file>', 'save the run that never decides, for synod replay', outputPath('saved run'));
 }
 
 /** The experiment on FLP, with `--save`. */
@@ -62,7 +63,7 @@ const add = <TOptions, TReport>(
 ): Command =>
   experiments
     .command(name)
-    .option('--svg <file>', 'write the picture to this file', parseFilePath)
+    .option('--svg <file>', 'write the picture to this file', outputPath('SVG picture'))
     .option('--json', 'print JSON')
     .addHelpText('after', `\nExample:\n  synod experiment ${name} --svg ${name}.svg`)
     .action(async (options: TOptions & ExperimentOptions) => runExperiment((await load()).experiment, options));

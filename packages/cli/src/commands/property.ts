@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander';
 import { groupFlags } from '../help.ts';
 import type { PropertyCommandOptions } from '../property/options.ts';
 import { casesOption, withSetupOption } from './machine-options.ts';
+import { outputPath } from './output-path.ts';
 
 const HELP = `
 Every run checks that:
@@ -91,7 +92,7 @@ export function addPropertyCommand(program: Command): void {
     .option(
       '--save <file>',
       'replay file; further failing runs get a number; default: synod-property-MACHINE-SEED.json',
-      parseFilePath,
+      outputPath('saved run'),
     )
     .option('--no-save', 'write no replay file')
     .option('--json', 'print JSON')

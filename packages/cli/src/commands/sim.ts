@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { runIfMachine, withAppOptions } from '../app/dispatch.ts';
 import { groupFlags } from '../help.ts';
 import type { SimCommandOptions } from '../sim/plan.ts';
+import { outputPath } from './output-path.ts';
 import { NATS_EXIT_STATUS_HELP, parseThreadsOrUrl } from './worker.ts';
 
 const EXAMPLES = `
@@ -75,7 +76,7 @@ export function addSimCommand(program: Command): void {
     .option(
       '--save <file>',
       'write a replay file; default, if the run fails: synod-sim-MACHINE.json or synod-PROTOCOL-SEED.json',
-      parseFilePath,
+      outputPath('saved run'),
     )
     .option('--no-save', 'write no replay file')
     .option('--no-shrink', 'save a failing run without shrinking it');

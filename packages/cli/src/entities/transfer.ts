@@ -1,5 +1,5 @@
-import { stat } from 'node:fs/promises';
 import { exportEntities, importEntities } from '@synod/entities';
+import { checkWrite } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, EXIT, formatCount, Output } from '@synod/terminal/output';
@@ -47,8 +47,7 @@ const exportToStdout: Transfer = (options) => {
 };
 
 export async function runExport(file: string, flags: StoreFlags & { readonly overwrite?: boolean }): Promise<void> {
-  if (!flags.overwrite && file !== '-' && (await stat(file).catch(() => undefined))?.isFile())
-    throw new SynodError('FILE_EXISTS', `${file} already exists; choose another path, or replace it with --overwrite.`);
+  if (file !== '-') checkWrite(file, { replaces: flags.overwrite ? 'export of entities' : undefined });
   await runTransfer('export', file, flags, (options) =>
     file === '-' ? exportToStdout(options) : exportEntities({ ...options, to: file }),
   );

@@ -1,3 +1,4 @@
+import type { FileKind } from '@synod/files/internal';
 import type { ChartInTrace, Records } from '@synod/inspector/internal/export';
 import type { TraceRecord } from '@synod/protocol';
 import type { SavedRun } from '@synod/workbench/saved-runs/records';
@@ -8,6 +9,7 @@ type Library = typeof import('@synod/inspector/export');
 
 export interface ChartFormat {
   readonly of: 'chart';
+  readonly kind: FileKind;
   readonly about: string;
   write(
     library: Library,
@@ -19,6 +21,7 @@ export interface ChartFormat {
 
 export interface TraceFormat {
   readonly of: 'trace';
+  readonly kind: FileKind;
   readonly about: string;
   /** Whether an excerpt of a run starts with the current state of its actors. */
   readonly present: boolean;
@@ -28,6 +31,7 @@ export interface TraceFormat {
 /** The page of the inspector, with the run embedded. */
 export interface PageFormat {
   readonly of: 'page';
+  readonly kind: FileKind;
   readonly about: string;
 }
 
@@ -37,17 +41,20 @@ export type ExportFormat = ChartFormat | TraceFormat | PageFormat;
 export const EXPORT_FORMATS: Readonly<Record<string, ExportFormat>> = {
   'mermaid-state': {
     of: 'chart',
+    kind: 'Mermaid diagram',
     about: 'a chart as a Mermaid state diagram',
     write: ({ mermaidChart }, { chart }) => `${mermaidChart(chart)}\n`,
   },
   scxml: {
     of: 'chart',
+    kind: 'SCXML export',
     about: 'a chart as SCXML',
     write: ({ scxml }, { chart }, _, remark) =>
       scxml(chart, { onInexpressible: (what) => remark(`Differs in SCXML: ${what}.`) }),
   },
   svg: {
     of: 'chart',
+    kind: 'SVG picture',
     about: 'a chart as an image; for a run, with the current state and the transitions taken',
     async write(_, { chart, actors }, { theme = 'light', detail = 'full' }, remark) {
       const { chartStyles, drawChart, chartHighlightsOf, formatStateValue, svgOf } = await import(
@@ -68,12 +75,14 @@ export const EXPORT_FORMATS: Readonly<Record<string, ExportFormat>> = {
   },
   'mermaid-sequence': {
     of: 'trace',
+    kind: 'Mermaid diagram',
     about: 'a run as a Mermaid sequence diagram',
     present: true,
     write: ({ mermaidSequence }, { records }, { by }) => [`${mermaidSequence(records, by ? { by } : {})}\n`],
   },
   'svg-spacetime': {
     of: 'trace',
+    kind: 'SVG picture',
     about: 'a run as an image: one lane per node or actor, time runs downwards',
     present: true,
     async write({ svgSpacetime }, { records, unit }, { theme = 'light', by, axis }) {
@@ -85,23 +94,30 @@ export const EXPORT_FORMATS: Readonly<Record<string, ExportFormat>> = {
   },
   shiviz: {
     of: 'trace',
+    kind: 'log for ShiViz',
     about: 'a run as a log for ShiViz',
     present: false,
     write: ({ shiviz }, { records }) => shiviz(records),
   },
   perfetto: {
     of: 'trace',
+    kind: 'trace for Perfetto',
     about: "a run in Chrome's trace event format, for Perfetto",
     present: true,
     write: ({ perfetto }, { records }) => perfetto(records),
   },
   otel: {
     of: 'trace',
+    kind: 'export for OpenTelemetry',
     about: 'a run as OpenTelemetry spans, in OTLP/JSON',
     present: false,
     write: ({ otel }, { records }, { epoch }) => otel(records, epoch === undefined ? {} : { epochMs: epoch }),
   },
-  html: { of: 'page', about: 'the inspector with the run embedded, as a single file that needs no server' },
+  html: {
+    of: 'page',
+    kind: 'saved page',
+    about: 'the inspector with the run embedded, as a single file that needs no server',
+  },
 };
 
 /** Passes records through and reports how many there were so far. */

@@ -29,8 +29,9 @@ export async function exportTo(source: string | undefined, options: ExportOption
   checkFit(format, source, options);
   let records: number | undefined;
   if (format.of === 'trace') records = await writeTrace(format, source, options, output);
-  else if (format.of === 'chart') await writeExport(options.out, [await chartText(format, source, options, output)]);
-  else await writeExport(options.out, [await pageText(source, options.module)]);
+  else if (format.of === 'chart')
+    await writeExport(options.out, format.kind, [await chartText(format, source, options, output)]);
+  else await writeExport(options.out, format.kind, [await pageText(source, options.module)]);
   if (options.out === undefined) return;
   const told = records === undefined ? '' : ` with ${formatCount(records)} records`;
   const about = { file: options.out, format: options.export, ...(records !== undefined && { records }) };
@@ -148,7 +149,7 @@ async function writeTrace(
   });
   try {
     const pieces = await format.write(library, { ...run, records: chosen }, options);
-    await writeExport(out, escaped(pieces));
+    await writeExport(out, format.kind, escaped(pieces));
   } finally {
     status.stop();
   }

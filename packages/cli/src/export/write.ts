@@ -1,8 +1,5 @@
-import { closeSync, createWriteStream, mkdirSync, openSync, rmSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { isSystemError, unwritable } from '@synod/files/internal';
+import { type FileKind, writeChunks } from '@synod/files/internal';
 import { outStream } from '@synod/terminal/stdout';
 
 /** Minimum characters per write. */
@@ -21,24 +18,8 @@ function* gathered(pieces: Iterable<string>): Generator<string> {
 }
 
 /**
- * Writes pieces to a file and creates its directories.
- * Without a path, writes to stdout and respects backpressure. Removes the file if writing fails halfway.
- * @throws SynodError `FILE_UNWRITABLE`, and any error that `pieces` throws.
+ * Writes pieces to a file, or without a path to stdout.
+ * @throws SynodError as `writeChunks`.
  */
-export async function writeExport(path: string | undefined, pieces: Iterable<string>): Promise<void> {
-  if (path === undefined) return pipeline(Readable.from(gathered(pieces)), outStream());
-  try {
-    mkdirSync(dirname(path), { recursive: true });
-    // Open the file first: if that fails, an existing file must stay untouched.
-    closeSync(openSync(path, 'w'));
-  } catch (cause) {
-    throw unwritable(path, cause);
-  }
-  try {
-    await pipeline(Readable.from(gathered(pieces)), createWriteStream(path));
-  } catch (cause) {
-    // Do not remove a device or a pipe.
-    if (statSync(path, { throwIfNoEntry: false })?.isFile()) rmSync(path);
-    throw isSystemError(cause) ? unwritable(path, cause) : cause;
-  }
-}
+export const writeExport = (path: string | undefined, replaces: FileKind, pieces: Iterable<string>): Promise<void> =>
+  path === undefined ? pipeline(gathered(pieces), outStream()) : writeChunks(path, gathered(pieces), { replaces });

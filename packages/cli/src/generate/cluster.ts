@@ -52,7 +52,7 @@ export async function runGenerateCluster(
     ...destinationOf(options.out),
     command: commandOf(name, options),
   });
-  const changed = await writeGenerated(written, options, output);
+  const changed = writeGenerated(written, options, output);
   const json = jsonOf(name, generated, written, options, changed);
   printGenerated(written, options, output, summaryOf(generated, written, options, changed), json);
   if (options.check === true && changed) return EXIT.failed;

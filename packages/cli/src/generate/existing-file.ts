@@ -1,5 +1,5 @@
-import { constants, copyFileSync, readFileSync, statSync } from 'node:fs';
-import { SynodError } from '@synod/protocol';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { checkWrite, writeText } from '@synod/files/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import type { Output } from '@synod/terminal/output';
 
@@ -36,19 +36,18 @@ export function hasOnlyGeneratedTests(text: string): boolean {
   return HEADER.test(text) && tests <= count(/^(test\.)?describe\(\s*['"][\w-]+: /gm, text);
 }
 
-/** Copies a file to the first free name of `FILE.orig`, `FILE.2.orig` and so on, and says so. */
-export function keepCopy(file: string, output: Output): void {
-  for (let number = 1; ; number++) {
-    const copy = number === 1 ? `${file}.orig` : `${file}.${number}.orig`;
-    try {
-      copyFileSync(file, copy, constants.COPYFILE_EXCL);
-    } catch (cause) {
-      const { code } = cause as NodeJS.ErrnoException;
-      if (code === 'EEXIST') continue;
-      const message = `Cannot keep a copy of ${file} as ${copy} (${code}); move the file, or choose another path.`;
-      throw new SynodError('FILE_UNWRITABLE', message, { cause });
-    }
+/**
+ * Writes a test file. If `isEdited` holds for the existing one, first copies that to the first free name of
+ * `FILE.orig`, `FILE.2.orig` and so on, and says so.
+ */
+export function writeTestFile(file: string, source: string, isEdited: (text: string) => boolean, output: Output): void {
+  checkWrite(file, { replaces: 'test file' });
+  const existing = readExisting(file);
+  if (existing !== '' && isEdited(plainText(existing))) {
+    let copy = `${file}.orig`;
+    for (let number = 2; existsSync(copy); number++) copy = `${file}.${number}.orig`;
+    writeText(copy, readFileSync(file));
     output.remark(forTerminal(`Kept a copy of the previous ${file} as ${copy}.`));
-    return;
   }
+  writeText(file, encodedLike(existing, source), { replaces: 'test file' });
 }

@@ -1,7 +1,6 @@
 import { statSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { unwritable } from '@synod/files/internal';
+import { checkWrite, writeText } from '@synod/files/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { type BehaviourRecord, decodeRecord, fallenCoverage } from '@synod/testgen/internal';
 import { encodedLike, plainText, readExisting } from './existing-file.ts';
@@ -29,12 +28,17 @@ export class RecordFile {
     return !isDeepStrictEqual(previous.machines, record.machines) || fallenCoverage(previous, record).length > 0;
   }
 
-  /** Writes the record, unless the tests have gone to a device or a pipe. @throws SynodError `FILE_UNWRITABLE`. */
-  async write(record: BehaviourRecord): Promise<void> {
+  /** Refuses the tests and the record together, so that neither is written alone. */
+  checkWrites(): void {
+    checkWrite(this.#tests, { replaces: 'test file' });
+    checkWrite(this.path, { replaces: 'record of behaviour' });
+  }
+
+  /** Writes the record, unless the tests have gone to a device or a pipe. @throws SynodError as `writeText`. */
+  write(record: BehaviourRecord): void {
     if (isDeepStrictEqual(this.previous, record) || !statSync(this.#tests).isFile()) return;
-    await writeFile(this.path, encodedLike(this.#text, `${JSON.stringify(record, undefined, 2)}\n`)).catch((cause) => {
-      throw unwritable(this.path, cause);
-    });
+    const text = encodedLike(this.#text, `${JSON.stringify(record, undefined, 2)}\n`);
+    writeText(this.path, text, { replaces: 'record of behaviour' });
   }
 
   /** Says which kinds of coverage have fallen, or what to do about a missing record. */

@@ -1,6 +1,5 @@
-import { writeFile } from 'node:fs/promises';
 import { installDomFor, missingGlobalAdvice } from '@synod/files/internal/modules';
-import { isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError } from '@synod/protocol';
 import { escapeLine, escapeSource } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
@@ -27,7 +26,7 @@ import { fileFormatOf, importPath, relativeImportOf } from '@synod/workbench/tes
 import { addToJobSummary, changesSince } from './changes.ts';
 import { warnOfEffects } from './effects.ts';
 import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
-import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
+import { hasOnlyGeneratedTests, plainText, readExisting, writeTestFile } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { RecordFile } from './record.ts';
 import { formatGenerateReport, generateReportToJson, withoutCredentials } from './report.ts';
@@ -43,6 +42,7 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
   const command = commandOf(machine, options);
   const previous = previousFile(options.out, command);
   const recordFile = options.out === undefined ? undefined : new RecordFile(options.out);
+  if (options.check !== true) recordFile?.checkWrites();
   const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {
@@ -69,8 +69,8 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
   const written = writeTests(generated, { ...fileOptions, ...(cases && { cases: { ...cases, values } }) });
   const replaced = options.out === undefined ? '' : plainText(readExisting(options.out));
   const record = recordOf(source.subject, generated);
-  const changed = (await writeGenerated(written, options, output)) || recordFile?.isOutdatedBy(record) === true;
-  if (options.check !== true) await recordFile?.write(record);
+  const changed = writeGenerated(written, options, output) || recordFile?.isOutdatedBy(record) === true;
+  if (options.check !== true) recordFile?.write(record);
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const isJudged = !source.isProtocol && generated.ended !== 'aborted';
   const thrown: readonly JudgedError[] = isJudged ? await withGuesses(source, generated.thrown) : generated.thrown;
@@ -222,25 +222,15 @@ export function printGenerated(
 }
 
 /** Writes the file unless `--check` is set. Returns whether it changes; for `--check`, comments do not count. */
-export async function writeGenerated(
+export function writeGenerated(
   { source }: Pick<WrittenFile, 'source'>,
   { out, check }: Pick<GenerateCommandOptions, 'out' | 'check'>,
   output: Output,
-): Promise<boolean> {
+): boolean {
   if (out === undefined) return false;
-  const existing = readExisting(out);
-  const before = plainText(existing);
+  const before = plainText(readExisting(out));
   if (before === source) return false;
   if (check === true) return !differsOnlyInComments(before, source);
-  if (before !== '' && !hasOnlyGeneratedTests(before)) keepCopy(out, output);
-  try {
-    await writeFile(out, encodedLike(existing, source));
-  } catch (cause) {
-    throw new SynodError(
-      'FILE_UNWRITABLE',
-      `Cannot write ${out} (${(cause as NodeJS.ErrnoException).code ?? cause}); choose another path with --out.`,
-      { cause },
-    );
-  }
+  writeTestFile(out, source, (text) => !hasOnlyGeneratedTests(text), output);
   return true;
 }

@@ -33,7 +33,7 @@ export async function runMutantJobs(jobs: readonly MutantJob[], options: PoolOpt
   const { workers, signal, output, onDone } = options;
   const done: FinishedJob[] = [];
   const add: Add = (job, { run, ...result }) => {
-    if (run !== undefined) writeText(job.file, run);
+    if (run !== undefined) writeText(job.file, run, { replaces: 'saved run' });
     done.push({ job, result: { ...result, ...(run !== undefined && { file: job.file }) } });
     onDone(done);
   };

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { isSystemError, unwritable } from '@synod/files/internal';
+import { isSystemError, unwritable, writeText } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { type Output, shellQuote } from '@synod/terminal/output';
 import { manualFileOf, manualOfCommand } from '../manual.ts';
@@ -47,7 +47,7 @@ async function writeAllOrNone(folder: string, files: ReadonlyMap<string, Buffer>
     for (const [file, content] of files) {
       const to = join(folder, file);
       made.push((await mkdir(dirname(to), { recursive: true })) ?? to);
-      await writeFile(to, content);
+      writeText(to, content);
     }
   } catch (error) {
     for (const path of made) await rm(path, { recursive: true, force: true });

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, join, relative, resolve } from 'node:path';
-import { isSystemError, unwritable } from '@synod/files/internal';
+import { writeText } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
@@ -39,16 +39,8 @@ export async function createProtocol(path: string, output: Output): Promise<void
   // A specification outside `verify` would be loaded instead of the new one.
   const existing = files.find(({ to }) => existsSync(to))?.to ?? specificationIn(folder);
   if (existing) throw exists(existing);
-  try {
-    await mkdir(join(folder, 'verify'), { recursive: true });
-    for (const { file, to } of files) {
-      const text = await readFile(new URL(file, TEMPLATE), 'utf8');
-      await writeFile(to, text.replaceAll(PLACEHOLDER, name), { flag: 'wx' });
-    }
-  } catch (cause) {
-    if (!isSystemError(cause)) throw cause;
-    throw (cause as NodeJS.ErrnoException).code === 'EEXIST' ? exists(folder) : unwritable(folder, cause);
-  }
+  for (const { file, to } of files)
+    writeText(to, (await readFile(new URL(file, TEMPLATE), 'utf8')).replaceAll(PLACEHOLDER, name));
   const place = relative(process.cwd(), folder);
   const install = missing(folder);
   output.result([...created(place), '', ...next(place, install)].join('\n'), {

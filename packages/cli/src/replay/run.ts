@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { writeText } from '@synod/files/internal';
 import { syntaxOfFile } from '@synod/files/internal/modules';
 import type { JudgedProperty, NarratedStory } from '@synod/inspector/internal';
 import { isSynodError, type Specification } from '@synod/protocol';
@@ -18,7 +17,7 @@ import { recheckOptionsOf, testOfCounterexample } from '@synod/workbench/test-fi
 import { relativeImportOf } from '@synod/workbench/test-files/format';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { renderDiagram } from '../check/diagram.ts';
-import { encodedLike, keepCopy, plainText, readExisting } from '../generate/existing-file.ts';
+import { writeTestFile } from '../generate/existing-file.ts';
 import { inspectFile } from '../inspect/run.ts';
 import { describeStory } from '../sim/story.ts';
 import { CANNOT_REPLAY_NOTICE, describeCounterexampleFile, describeReplay, describeReplayOutcome } from './describe.ts';
@@ -207,10 +206,6 @@ function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined
 }
 
 function writeTest(test: string, file: string | undefined, output: Output): void {
-  if (file !== undefined) {
-    const existing = readExisting(file);
-    if (existing !== '' && plainText(existing) !== test) keepCopy(file, output);
-    writeText(file, encodedLike(existing, test));
-  }
+  if (file !== undefined) writeTestFile(file, test, (text) => text !== test, output);
   output.result(file === undefined ? test.trimEnd() : `Wrote ${forTerminal(file)}`, { file, test });
 }

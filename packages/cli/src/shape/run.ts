@@ -45,7 +45,7 @@ export async function runShape(paths: readonly string[], flags: ShapeFlags, outp
   }
   const results = [...updates.values()].map(({ text, ...update }): Result => {
     const isWritten = text !== undefined && !flags.check && (flags.draft || update.questions.length === 0);
-    if (isWritten) writeText(update.module, text);
+    if (isWritten) writeText(update.module, text, { replaces: 'module of versions', isEdit: true });
     return { ...update, isWritten };
   });
   output.result(forTerminal(results.flatMap(describe)).join('\n'), { modules: results });

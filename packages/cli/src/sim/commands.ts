@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { writeText } from '@synod/files/internal';
+import { beginWrite, writeText } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
 import { stringLiteral } from '@synod/protocol/internal/values';
 import { type SimulationResult, type SwarmResult, swarm, whyNothingChecked } from '@synod/simulator';
@@ -182,6 +182,7 @@ async function simulateAndShrink(
   signal: AbortSignal,
 ): Promise<SimOutcome> {
   const { reference, options, shrink, save: wanted, trace, specification } = plan;
+  const draft = trace === undefined ? undefined : beginWrite(trace, { replaces: 'trace' });
   const task: SimTask = {
     reference,
     options: { ...options, seed },
@@ -189,10 +190,10 @@ async function simulateAndShrink(
     story: plan.story,
     replay: wanted === false ? 'never' : wanted === true ? 'violation' : 'always',
     about: { protocol: specification.name, seed, ...options },
-    ...(trace !== undefined && { traceFile: trace }),
+    ...(trace !== undefined && draft && { traceFile: { path: trace, draft: draft.path } }),
   };
   const status = createStatusLine(output);
-  return runSimulation(task, {
+  const running = runSimulation(task, {
     signal,
     onResult: ({ violations }: SimulationResult) => {
       if (violations.length > 0 && shrink && task.replay !== 'never')
@@ -203,7 +204,15 @@ async function simulateAndShrink(
     onShrinking: (size) => {
       status.update(`${describeRunSize(size)} (${size.runs} runs)`);
     },
-  }).finally(status.stop);
+  });
+  try {
+    const outcome = await running;
+    if (outcome.result) draft?.commit();
+    return outcome;
+  } finally {
+    status.stop();
+    draft?.discard();
+  }
 }
 
 /** Writes the replay file. Returns its path. */
@@ -214,7 +223,7 @@ function save(plan: SimPlan, seed: number, { replay, result }: SimOutcome, outpu
     return undefined;
   }
   const path = typeof plan.save === 'string' ? plan.save : `synod-${plan.specification.name}-${seed}.json`;
-  writeText(path, replay.text);
+  writeText(path, replay.text, { replaces: 'saved run' });
   const { before, after } = replay;
   if (before && after) output.remark(`Shrunk the run: ${describeRunSize(before)} → ${describeRunSize(after)}.`);
   const shown = relative('', path) || path;

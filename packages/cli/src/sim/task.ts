@@ -11,14 +11,14 @@ import {
   simulate,
 } from '@synod/simulator';
 import { loadSpecification, type ShrinkSize, type SpecificationReference } from '@synod/simulator/internal';
-import { TraceWriter } from './trace-file.ts';
+import { type TraceFile, TraceWriter } from './trace-file.ts';
 
 /** A run and the files to write for it. Plain data, because it is sent to another thread. */
 export interface SimTask {
   readonly reference: SpecificationReference;
   readonly options: Omit<SimulateOptions, 'trace'>;
   /** The file for the complete trace. */
-  readonly traceFile?: string;
+  readonly traceFile?: TraceFile;
   /** Whether to narrate the run. */
   readonly story?: boolean;
   readonly shrink: boolean;

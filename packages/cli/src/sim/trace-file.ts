@@ -1,8 +1,14 @@
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { unwritable } from '@synod/files/internal';
 
 /** Minimum characters per write. */
 const CHUNK = 256 * 1024;
+
+/** The path of a trace, and that of the draft which the main thread has begun for it. */
+export interface TraceFile {
+  readonly path: string;
+  readonly draft: string;
+}
 
 /**
  * Writes a trace to a file, one record per line.
@@ -15,10 +21,10 @@ export class TraceWriter {
   #size = 0;
 
   /** @throws SynodError `FILE_UNWRITABLE`. */
-  constructor(path: string) {
+  constructor({ path, draft }: TraceFile) {
     this.#path = path;
     try {
-      this.#file = openSync(path, 'w');
+      this.#file = openSync(draft, 'w');
     } catch (cause) {
       throw unwritable(path, cause);
     }
@@ -37,7 +43,7 @@ export class TraceWriter {
 
   #flush(): void {
     try {
-      writeSync(this.#file, this.#lines.join(''));
+      writeFileSync(this.#file, this.#lines.join(''));
     } catch (cause) {
       throw unwritable(this.#path, cause);
     }

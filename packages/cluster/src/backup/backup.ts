@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream/promises';
-import { writeWhole } from '@synod/files/internal';
+import { writeChunks } from '@synod/files/internal';
 import { createKvClient } from '@synod/kv/client';
 import type { Output } from '@synod/terminal/output';
 import { type ClusterLocation, resolveClientOptions } from '../client/connect.ts';
@@ -14,7 +14,7 @@ interface BackupOptions extends ClusterLocation {
 /**
  * Saves a backup of the running store in `file`; `-` is standard output.
  * @returns the number of its keys.
- * @throws SynodError the errors of `resolveClientOptions`, of `KvClient.backup` and of `writeWhole`.
+ * @throws SynodError the errors of `resolveClientOptions`, of `KvClient.backup` and of `writeChunks`.
  */
 export async function saveBackup(
   file: string,
@@ -33,6 +33,6 @@ export async function saveBackup(
     keys = all;
   });
   if (file === '-') await pipeline(chunks, process.stdout, { end: false, signal });
-  else await writeWhole(file, chunks, { overwrite: options.overwrite === true, signal });
+  else await writeChunks(file, chunks, { replaces: options.overwrite ? 'backup' : undefined, isPrivate: true, signal });
   return keys;
 }

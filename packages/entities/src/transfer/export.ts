@@ -2,7 +2,7 @@ import { pipeline as connect, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
 import { createGzip } from 'node:zlib';
-import { writeWhole } from '@synod/files/internal';
+import { writeChunks } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
@@ -49,7 +49,12 @@ export async function runExport(options: ExportEntitiesOptions): Promise<Transfe
   const chunks = encodeExport(readStore(options, counter), new Date(wallTime(internalsOf(options.system).host.clock)));
   try {
     if (typeof to !== 'string') await pipeline(chunks, to as Writable, { signal });
-    else await writeWhole(to, to.endsWith('.gz') ? gzipped(chunks) : chunks, { overwrite: true, signal });
+    else
+      await writeChunks(to, to.endsWith('.gz') ? gzipped(chunks) : chunks, {
+        replaces: 'export of entities',
+        isPrivate: true,
+        signal,
+      });
   } catch (error) {
     // The store releases its snapshot before the caller goes on.
     await chunks.return(undefined).catch(() => {});

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { noteInput } from '../inputs.ts';
 import { readAliases } from './aliases.ts';
 import { asApp, evaluateCompiled, importAliased, importCompiled, isLoadingApp } from './compiler.ts';
 import { isDomInstalled } from './dom.ts';
@@ -32,6 +33,7 @@ export async function loadModule(file: string): Promise<ModuleExports> {
 /** As `loadModule`, but runs no configuration. */
 export async function loadWithKnownAliases(file: string): Promise<ModuleExports> {
   if (!isFile(file)) throw new SynodError('MODULE_NOT_FOUND', `${file} does not exist; give the path of a module.`);
+  noteInput(file);
   try {
     return exportsOf(await (TYPESCRIPT.test(file) ? importCompiled(file) : (importAliased(file) ?? native(file))));
   } catch (cause) {

@@ -32,6 +32,10 @@ export function formatOf(text: string): FileFormat | undefined {
   return FORMATS[name] ?? BEGINNINGS.find(([pattern]) => pattern.test(beginning))?.[1];
 }
 
+/** The field `format` of a JSON text, or of its first line. Unlike `formatOf`, it takes no quotation for one. */
+export const formatFieldOf = (text: string): string =>
+  /^\{\s*"format"\s*:\s*"([a-z-]+)"/.exec(text)?.[1] ?? (nameIn(text) || nameIn(text.split('\n', 1).join()));
+
 /** Finds the field `format` anywhere in the object, since tools may reorder fields. */
 function nameIn(text: string): string {
   if (!/^\s*\{/.test(text) || exceededJsonLimit(text)) return '';

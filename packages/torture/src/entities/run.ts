@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
-import { rm, rmdir, writeFile } from 'node:fs/promises';
+import { rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writeText } from '@synod/files/internal';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, type Output, paint } from '@synod/terminal/output';
@@ -90,7 +91,7 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
   const verdict = problems.length > 0 ? 'violated' : result.isComplete && missing.length === 0 ? 'ok' : 'unknown';
   const data = options.data !== undefined || problems.length > 0 ? directory : null;
   if (data)
-    await writeFile(
+    writeText(
       join(data, 'history.json'),
       JSON.stringify({ startedAt: run.startedAt, faults: records, ...history, wallets: walletHistory }),
     );

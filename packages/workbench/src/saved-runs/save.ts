@@ -30,7 +30,7 @@ export function saveMachineRun(
   const modules = MODULE_FIELDS.flatMap((key) => (run[key] === undefined ? [] : [[key, withSlashes(run[key])]]));
   try {
     const credentials = credentialsOfRun(run, machine, options);
-    writeText(path, encodeSavedRun({ ...run, ...Object.fromEntries(modules) }, credentials));
+    writeText(path, encodeSavedRun({ ...run, ...Object.fromEntries(modules) }, credentials), { replaces: 'saved run' });
     for (const remark of remarksOnSecrets(credentials.inClear(run.steps))) output.remark(forTerminal(remark));
     return path;
   } catch (error) {

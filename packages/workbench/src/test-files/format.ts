@@ -1,6 +1,7 @@
 // The format of a written test file, and the paths of its imports.
 import { statSync } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { noteInput } from '@synod/files/internal';
 import { referenceOf } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
@@ -27,8 +28,7 @@ export function fileFormatOf(
     throw new SynodError('MODULE_NOT_FOUND', `${file} does not exist; give --adapter the path of a module.`);
   if (!/^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name))
     throw usageError(`"${name}" is not the name of an export; give --adapter MODULE or MODULE#EXPORT.`);
-  if (out !== undefined && resolve(out) === file)
-    throw usageError(`${flag} would overwrite the adapter; choose another file.`);
+  noteInput(file);
   return { ...format, adapter: { module: importPath(file, out), name } };
 }
 

@@ -1,5 +1,4 @@
-import { writeFile } from 'node:fs/promises';
-import { unwritable } from '@synod/files/internal';
+import { writeText } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { App } from '@synod/testgen/internal';
 import { type AppCommandOptions, type AppReport, appOptionsOf } from '@synod/workbench/check/app';
@@ -58,8 +57,6 @@ export async function writeCases(
   if (control.signal.aborted) return { source, report };
   const used = usedEntriesOf(app, report).filter(({ path }) => !recorded.some((each) => `${each.path}` === `${path}`));
   const text = casesSourceOf(recorded, [...used, ...settingEntriesOf(report)], subjects, casesFile.path);
-  await writeFile(casesFile.path, text, { flag: 'wx' }).catch((cause) =>
-    Promise.reject(unwritable(casesFile.path, cause)),
-  );
+  writeText(casesFile.path, text);
   return { source: sourceWith(recorded), report };
 }
