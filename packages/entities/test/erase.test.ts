@@ -488,7 +488,7 @@ describe('a promise', () => {
 
   it.each(['host', 'client'] as const)('that runs is awaited by a %s, and its result is erased', async (role) => {
     const { t, world, entity, ...instances } = await mailing(3_000);
-    await t.settle(instances[role].erase('1', EMAIL));
+    await t.settle(instances[role].erase('1', { fields: ['context.email', 'receipt.email', 'output.email'] }));
     await t.clock.advance(10_000);
     expect(await t.settle(contextOf(entity))).toEqual({ email: '(erased)', receipt: { email: '(erased)' } });
     expect([world.calls, has([await storedRow(t), await storedRecords(t)])]).toEqual([[ADDRESS], false]);
@@ -572,13 +572,13 @@ it.each([
   const t = new TestInstances();
   const claims = await t.open('a', claim);
   await t.settle(claims.get(id).create({ id: own, key: `${id}/refund`, customer: { id: 'customer-9' } }));
-  const { unreached } = await t.settle(claims.erase(id, { fields: ['id'] }));
+  const { unreached } = await t.settle(claims.erase(id, { fields: ['context.id', 'customer.id'] }));
   expect(await t.settle(contextOf(claims.get(id)))).toEqual({
     id: own,
     key: `${id}/refund`,
     customer: { id: '(erased)' },
   });
-  expect(unreached).toContain(`the entity's own id in "id"`);
+  expect(unreached).toContain(`the entity's own id in "context.id"`);
 });
 
 it('searches a history in proportion to its length, and lets other work run', async () => {

@@ -195,11 +195,11 @@ function addKeptCommands(entities: Command): void {
 
 function addEraseCommand(entities: Command): void {
   addCommand(entities, 'erase', 'erase fields of one entity and of its history; this cannot be undone', [
-    'order 17 email phone',
+    'order 17 email customer.name',
   ])
     .argument('<kind>', KIND)
     .argument('<id>', 'the id of the entity')
-    .argument('<fields...>', 'the names of the fields, at any depth; a name that is found nowhere gives status 1')
+    .argument('<fields...>', 'the names or paths of the fields; one that is found nowhere gives status 1')
     .addOption(
       new Option(
         '--copies <action>',

@@ -7,4 +7,4 @@ export { withoutSecrets } from './hide-secrets.ts';
 export { type SecretPath, SecretPolicy } from './policy.ts';
 export { redactThrown, redactValue, redactWithCopies, secretsIn } from './redact-value.ts';
 export { areThereSecrets, secretsOfEvent } from './secret-marks.ts';
-export { checkRedact, isExemption } from './secret-names.ts';
+export { checkRedact, isExemption, splitPath } from './secret-names.ts';

@@ -5,12 +5,11 @@ const ROOT = /^(\$\.(?=.))?((context|event|input|output|by)\.(?=.))?/;
 const MAX_KNOWN_KEYS = 4_096;
 const MAX_KNOWN_LENGTH = 64;
 
+/** Splits a name or a path, such as `user.cards[0].iban`. */
+export const splitPath = (path: string): string[] => path.split(/[.[\]]/).filter((part) => part !== '');
+
 const partsOf = (name: string | number): string[] =>
-  String(name)
-    .toLowerCase()
-    .split(/[.[\]]/)
-    .map((part) => part.replace(/[-_ ]/g, '') || part)
-    .filter((part) => part !== '');
+  splitPath(String(name).toLowerCase()).map((part) => part.replace(/[-_ ]/g, '') || part);
 
 const matches = (part: string, name: string): boolean => part.endsWith(name) || part.endsWith(`${name}s`);
 

@@ -13,8 +13,10 @@ import { checkEntityId, rowIdOf, shardOfRow } from '../../values/ids.ts';
 import { packBytes, packCaller, unpackBytes } from '../../values/values.ts';
 import { type EditedKind, type RowEdit, rowEditor } from '../row-editor.ts';
 import { Arrivals } from './arrivals.ts';
+import { CarriedValues } from './carried-values.ts';
 import { editWith, erasedRow } from './entity-row.ts';
 import { Eraser, type ErasureRules, type Findings } from './eraser.ts';
+import { ErasedFields, isErasable } from './fields.ts';
 import { FormerNames, type Migrate } from './former-names.ts';
 import { HeldMessages, type HoldingKind, type Kinds, withKinds } from './held-messages.ts';
 import { eraseInbox, inboxPages } from './inbox.ts';
@@ -40,7 +42,19 @@ export interface ErasureHooks {
   fieldsOf?(rowId: string, state: RowContent): EntityFields | null | undefined;
 }
 
+type Choice = Pick<EraseOptions, 'copies'> & { readonly fields: ErasedFields };
 type HeldRow = { readonly kind: HoldingKind; readonly id: string };
+
+/** An object with ids as keys may have a name at thousands of paths. */
+const MAX_LISTED_PATHS = 20;
+
+function severalPathsError(label: string, field: string, paths: ReadonlySet<string>) {
+  const listed = `${listOf(paths.values().take(MAX_LISTED_PATHS))}${paths.size > MAX_LISTED_PATHS ? ' and more' : ''}`;
+  return new SynodError(
+    'ENTITY_FIELD_AMBIGUOUS',
+    `Nothing was erased, because ${label} or its history has ${JSON.stringify(field)} at several paths: ${listed}; name those that you mean instead.`,
+  );
+}
 
 const copiesError = (label: string, names: Iterable<string>) =>
   new SynodError(
@@ -87,17 +101,17 @@ class Erasure implements Source {
   #identity: string | undefined;
   #erasedAt: number | undefined;
 
-  constructor(kind: EditedKind, id: string, { fields, copies }: EraseOptions, hooks: ErasureHooks, kinds: Kinds) {
+  constructor(kind: EditedKind, id: string, { fields, copies }: Choice, hooks: ErasureHooks, kinds: Kinds) {
     this.table = kind.table;
     this.rowId = rowIdOf(id);
     this.label = entityLabel(kind.name, id);
     this.#kind = kind;
     this.#id = id;
     this.#held = new HeldMessages(kind.name, id, kinds);
-    const names = new Set(fields);
-    this.#formerNames = new FormerNames(names, hooks.migrate);
+    this.#formerNames = new FormerNames(fields, hooks.migrate);
     const onActor = (actor: ActorRecord) => this.#formerNames.meet(actor);
-    this.#rules = { names, id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), onActor };
+    const carried = new CarriedValues(fields, id);
+    this.#rules = { fields, id, erasesCopies: copies === 'erase', texts: new SoughtTexts(), carried, onActor };
     this.#copies = copies;
     this.#hooks = hooks;
     this.#editor = rowEditor(kind);
@@ -114,6 +128,8 @@ class Erasure implements Source {
     if (!hasValues(this.#stateOf(row)) && held.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
       throw entityNotFoundError(this.label);
     const survey = await this.#read(new Eraser('survey', this.#rules), row, held);
+    for (const [field, paths] of survey.paths)
+      if (paths.size > 1) throw severalPathsError(this.label, field, new Set(paths.values()));
     const renamed = this.#formerNames.all(this.#rules.texts).difference(this.#formerNames.needed);
     if (renamed.size > 0 && this.#copies !== 'keep') throw formerNamesError(this.label, renamed);
     if (!survey.hasMetValues) return this.#resultOf(survey);
@@ -132,7 +148,7 @@ class Erasure implements Source {
   }
 
   async #resultOf(findings: Findings): Promise<EraseResult> {
-    const fields = [...this.#rules.names];
+    const fields = this.#rules.fields.all;
     const row = await this.table.load(this.rowId);
     return {
       erased: fields
@@ -300,15 +316,20 @@ export async function eraseStored(kind: EditedKind, id: string, options: EraseOp
   checkEntityId(id);
   const { fields, copies, by } = options ?? {};
   if (!Array.isArray(fields) || fields.length === 0 || !fields.every((name) => typeof name === 'string' && name))
-    throw entityInvalidError('option fields', "give the names of the fields to erase, such as ['email']");
-  if (fields.includes('type')) throw entityInvalidError('field "type"', 'events need it, so it cannot be erased');
+    throw entityInvalidError('option fields', "give the names or paths of the fields to erase, such as ['email']");
+  const invalid = fields.find((field) => !isErasable(field));
+  if (invalid)
+    throw entityInvalidError(
+      `field ${JSON.stringify(invalid)}`,
+      'end it in a name other than "type", which events need',
+    );
   if (copies !== undefined && copies !== 'erase' && copies !== 'keep')
     throw entityInvalidError('option copies', "give 'erase' or 'keep'");
-  const erased = [...new Set(fields)];
+  const choice = { fields: new ErasedFields(fields), copies };
   const caller = by === undefined ? undefined : unpackBytes(packCaller(kind.name, by));
   // An app may open a kind at any time, and a table of an exclusive store must not be open twice.
   const mayOpen = !(hooks.openKinds && kind.access.store.isExclusive);
   return withKinds(kind, hooks.openKinds ?? [kind], mayOpen, (kinds) =>
-    new Erasure(kind, id, { fields: erased, copies }, hooks, kinds).run({ kind: 'start', by: caller, erased }),
+    new Erasure(kind, id, choice, hooks, kinds).run({ kind: 'start', by: caller, erased: choice.fields.all }),
   );
 }

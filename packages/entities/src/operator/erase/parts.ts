@@ -63,7 +63,7 @@ export function erasedAnswer(snapshot: StoredSnapshot, { data, copies, cutError 
 
 /** A recorded error needs no decision, because no machine reads it again. */
 const erasedEvent = (event: unknown, { data, value }: Eraser) =>
-  String(Object(event).type).startsWith('xstate.error.') ? value(event) : data('event')(event);
+  String(Object(event).type).startsWith('xstate.error.') ? value(event, 'event') : data('event')(event);
 
 export const erasedEntry = (entry: HistoryEntry, eraser: Eraser): HistoryEntry =>
   mapFields(entry, (part, key) => {
@@ -75,7 +75,7 @@ export const erasedEntry = (entry: HistoryEntry, eraser: Eraser): HistoryEntry =
       return copies(each<{ error?: string; cause?: string }>({ error: cutError, cause: cutError })(part));
     // The caller of an erasure keeps its own fields.
     const isData = key === 'input' || (key === 'by' && !entry.erased && typeof part !== 'string');
-    return isData ? data(key)(part) : copies(part);
+    return isData ? data(key)(part) : copies(part, entry.erased ? '' : key);
   });
 
 const packedBy =

@@ -5,6 +5,7 @@ import {
   bytesOfRecord,
   decodeRecord,
   encodeRecord,
+  type HistoryEntry,
   type HistoryMark,
   MAX_HISTORY_BYTES,
   type RecordContent,
@@ -45,16 +46,23 @@ type Extent = Pick<HistoryMark, 'first' | 'next'>;
 /** Yields the erased records from each whole actor up to the next one, newest first. */
 export async function* erasedChains({ table, rowId, label, pause }: Source, eraser: Eraser, { first, next }: Extent) {
   const decode = (row: HistoryRow) => readable(label, () => decodeRecord(row));
+  /** The first record of the window that was read last. Its step began with the last actor of the next one. */
+  let later: { readonly entry: HistoryEntry; readonly whole: ActorRecord } | undefined;
   for (let end = next, from = next; end > first; end = from) {
     from = Math.max(first, end - WINDOW);
     for await (const row of historyRows(table, rowId, from, from + 1))
       from = Math.max(first, Math.min(from, decode(row).base));
     const actors = new ActorSequence();
     const chains: ErasedRecord[][] = [];
+    const following = later;
+    let before: ActorRecord | undefined;
     for await (const row of historyRows(table, rowId, from, end)) {
       if (row.sequence >= end) break;
       const stored = decode(row);
       const whole = readable(label, () => actors.actorOf(stored));
+      if (before || row.sequence === first) eraser.meetStep(stored.entry, before, whole);
+      else later = { entry: stored.entry, whole };
+      before = whole;
       const [{ actor, entry }, hits] = eraser.counted(() => ({
         actor: erasedActor(whole, eraser),
         entry: erasedEntry(stored.entry, eraser),
@@ -63,6 +71,7 @@ export async function* erasedChains({ table, rowId, label, pause }: Source, eras
       chains.at(-1)?.push({ content: { ...stored, entry }, actor, names: new Set(hits) });
       if (row.sequence % RECORDS_PER_TURN === 0) await pause();
     }
+    if (following) eraser.meetStep(following.entry, before, following.whole);
     yield* chains.reverse();
   }
 }
