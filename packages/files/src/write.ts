@@ -25,8 +25,8 @@ import { type FileKind, isBlankOr } from './kinds.ts';
 // complete. So a command that fails leaves an existing file as it was.
 
 export interface WriteOptions {
-  /** The kind of file that may be replaced. Without it, the file must be new. */
-  readonly replaces?: FileKind | undefined;
+  /** The kind of file that may be replaced. Without it, the file must be new. `anything` is for an app's own calls. */
+  readonly replaces?: FileKind | 'anything' | undefined;
   /** Set if the content is an edit of the file itself, which the command has read for that. */
   readonly isEdit?: boolean;
   /** Whether only the owner can read the file. Otherwise a replaced file keeps its permissions. */
@@ -76,7 +76,7 @@ export function checkWrite(path: string, { replaces, isEdit }: WriteOptions) {
     if (!existing?.isFile()) return existing;
     if (!replaces) throw refusal(`${path} already exists; choose another path, or replace it with --overwrite.`);
     if (!isEdit && isInput(existing)) throw refusal(`${path} is an input of this command; choose another path.`);
-    if (!isBlankOr(replaces, path))
+    if (replaces !== 'anything' && !isBlankOr(replaces, path))
       throw refusal(`${path} already exists, and is no ${replaces}; choose another path, or delete the file.`);
     accessSync(path, constants.W_OK);
     return existing;

@@ -1,5 +1,5 @@
 import { exportEntities, importEntities } from '@synod/entities';
-import { checkWrite } from '@synod/files/internal';
+import { beginWrite } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, EXIT, formatCount, Output } from '@synod/terminal/output';
@@ -47,7 +47,8 @@ const exportToStdout: Transfer = (options) => {
 };
 
 export async function runExport(file: string, flags: StoreFlags & { readonly overwrite?: boolean }): Promise<void> {
-  if (file !== '-') checkWrite(file, { replaces: flags.overwrite ? 'export of entities' : undefined });
+  // Unlike this command, `exportEntities` replaces any file.
+  if (file !== '-') beginWrite(file, { replaces: flags.overwrite ? 'export of entities' : undefined }).discard();
   await runTransfer('export', file, flags, (options) =>
     file === '-' ? exportToStdout(options) : exportEntities({ ...options, to: file }),
   );

@@ -51,7 +51,7 @@ export async function runExport(options: ExportEntitiesOptions): Promise<Transfe
     if (typeof to !== 'string') await pipeline(chunks, to as Writable, { signal });
     else
       await writeChunks(to, to.endsWith('.gz') ? gzipped(chunks) : chunks, {
-        replaces: 'export of entities',
+        replaces: 'anything',
         isPrivate: true,
         signal,
       });

@@ -71,26 +71,33 @@ export class CarriedValues {
       staying ??= new Set(this.#contextLeaves(after).flatMap((each) => (each.field ? [] : nameAndTextOf(each))));
       return !leaf.field && staying.has(nameAndTextOf(leaf));
     };
-    const texts = carriers.filter((leaf) => typeof leaf.value === 'string' && !leaf.field && !stays(leaf));
+    /** The texts that no leaf equals. The machine may have joined them from several. */
+    const joined: Leaf[] = [];
     for (const value of values) {
+      const isText = typeof value.value === 'string';
       const equal = formsOf(value).flatMap((form) => byForm.get(form)?.map(({ leaf }) => leaf) ?? []);
       const own = equal.filter((leaf) => !stays(leaf));
-      // A text has hardly come from elsewhere, if the event has it.
-      for (const leaf of own.length === 0 && typeof value.value === 'string' ? equal : own)
-        this.#add(leaf, value, emptied(leaf.value));
-      if (typeof value.value === 'boolean') continue;
-      for (const leaf of texts) {
-        const isPart =
-          equal.length === 0 && typeof value.value === 'string' && without(leaf.text, value.text) !== value.text;
-        const text = String(this.at(leaf.type, leaf.path, leaf.value)?.erased ?? leaf.text);
-        if (text !== ERASED) this.#add(leaf, value, isPart ? ERASED : without(value.text, text));
+      // Unlike a number, a text hardly equals one of the event by chance.
+      for (const leaf of own.length === 0 && isText ? equal : own) this.#add(leaf, value, emptied(leaf.value));
+      if (equal.length === 0 && isText) joined.push(value);
+    }
+    const words = values.filter(({ value }) => value !== true).sort((a, b) => b.text.length - a.text.length);
+    for (const leaf of carriers) {
+      const known = this.at(leaf.type, leaf.path, leaf.value)?.erased;
+      if (typeof leaf.value !== 'string' || leaf.field || known === ERASED || stays(leaf)) continue;
+      const whole = joined.find(({ text }) => without(leaf.text, text) !== text);
+      if (whole) this.#add(leaf, whole, ERASED);
+      let text = whole ? ERASED : String(known ?? leaf.text);
+      for (const value of words) {
+        const rest = text === ERASED ? text : without(value.text, text);
+        if (rest !== text) this.#add(leaf, value, rest);
+        text = rest;
       }
     }
   }
 
   #add(leaf: Carrier, { field }: Leaf, erased: unknown): void {
-    if (field && !leaf.field && erased !== leaf.value)
-      this.#places.set(placeOf(leaf.type, leaf.path, leaf.text), { field, erased });
+    if (field && !leaf.field) this.#places.set(placeOf(leaf.type, leaf.path, leaf.text), { field, erased });
   }
 
   /** The values that a step has put into the erased fields. One that has only moved within its field is not new. */
