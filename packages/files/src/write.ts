@@ -72,7 +72,7 @@ export function checkWrite(path: string, { replaces, isEdit }: WriteOptions) {
   return writing(path, () => {
     // This also refuses a loop of links, and a link that the system forbids to follow.
     const existing = statSync(path, { bigint: true, throwIfNoEntry: false });
-    if (existing?.isDirectory()) throw unwritable(path, { code: 'EISDIR' });
+    if (existing?.isDirectory()) throw unwritable(path, 'EISDIR');
     if (!existing?.isFile()) return existing;
     if (!replaces) throw refusal(`${path} already exists; choose another path, or replace it with --overwrite.`);
     if (!isEdit && isInput(existing)) throw refusal(`${path} is an input of this command; choose another path.`);
