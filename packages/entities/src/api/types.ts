@@ -353,7 +353,8 @@ export interface EntitiesApi<TMachine extends AnyStateMachine = AnyStateMachine,
   /**
    * Erases the named fields of one entity, also in its history and its errors. This cannot be undone.
    * After a failure, call it again.
-   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_FIELD_AMBIGUOUS`, `ENTITY_HAS_COPIES`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
+   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_FIELD_AMBIGUOUS`,
+   * `ENTITY_HAS_COPIES`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
    */
   erase(id: string, options: EraseOptions): Promise<EraseResult>;
 }
