@@ -61,6 +61,13 @@ describe('a path', () => {
       await expect(t.settle(claims.erase('1', { fields: [field] }))).rejects.toThrow('"context.billing.address.city"');
   });
 
+  it('from the top of the context also applies to events, unless it is a single name', async () => {
+    const { t, claims, entity } = await start(ORDER);
+    await t.settle(entity.send({ type: 'IGNORED', name: 'Pot', customer: { name: 'Di' } }));
+    await t.settle(claims.erase('1', { fields: ['context.name', 'context.customer.name'] }));
+    expect((await historyOf(t, entity))[1]?.event).toEqual({ type: 'IGNORED', name: 'Pot', customer: { name: GONE } });
+  });
+
   it('is refused with a position in a list, but not with a number as a key', async () => {
     const { t, claims } = await start({ ...ORDER, rooms: { 12: { name: 'Cy' } } });
     for (const field of ['items[0].name', 'items.1.name', '*', 'customer.type'])

@@ -488,7 +488,9 @@ describe('a promise', () => {
 
   it.each(['host', 'client'] as const)('that runs is awaited by a %s, and its result is erased', async (role) => {
     const { t, world, entity, ...instances } = await mailing(3_000);
-    await t.settle(instances[role].erase('1', { fields: ['context.email', 'receipt.email', 'output.email'] }));
+    await t.settle(
+      instances[role].erase('1', { fields: ['context.email', 'receipt.email', 'input.email', 'output.email'] }),
+    );
     await t.clock.advance(10_000);
     expect(await t.settle(contextOf(entity))).toEqual({ email: '(erased)', receipt: { email: '(erased)' } });
     expect([world.calls, has([await storedRow(t), await storedRecords(t)])]).toEqual([[ADDRESS], false]);

@@ -61,8 +61,10 @@ export class ErasedFields {
     const key = path.at(-1);
     const last = typeof key === 'string' && /[.[\]]/.test(key) ? splitPath(key).at(-1) : key;
     const matches = this.#byLastPart.get(last)?.flatMap(({ field, parts }) => {
-      const start = startOf(field, parts, path);
-      if (start === undefined || (start > 0 && parts.length > 1 && parts[0] === 'context')) return [];
+      const isFromTop = parts.length > 1 && parts[0] === 'context';
+      // A value moves between contexts, events and inputs. But a single name may mean something else in those.
+      const start = startOf(field, parts, isFromTop && parts.length > 2 ? path.with(0, 'context') : path);
+      if (start === undefined || (isFromTop && start > 0)) return [];
       return { field, above: path[0] === 'context' ? path.slice(0, start) : undefined };
     });
     return matches ?? NONE;
