@@ -109,12 +109,13 @@ describe('a visitor', () => {
     await button(page, 'Restart c').click();
     await expect.poll(() => texts(page, 'nav .words')).toEqual(Array(3).fill(expect.stringContaining('aborted')));
 
-    // A participant may also stay blocked after the restart, until its own question is answered.
+    // The participants ask again and again, and the restart may come when only one has its answer. The first round is
+    // complete, because the outcome was seen, so both are blocked at its second line.
     await page
       .locator('.told-line', { hasText: 'You restarted c' })
       .locator('xpath=preceding-sibling::*')
-      .filter({ hasText: /blocked/ })
-      .last()
+      .filter({ hasText: /stays blocked/ })
+      .nth(1)
       .locator('.told-time')
       .click();
     await button(page, 'Copy link').click();
