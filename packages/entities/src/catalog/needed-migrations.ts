@@ -1,5 +1,5 @@
 import { convertsMessages, removedMigration } from '@synod/statechart/internal/host';
-import type { EntityTable } from '../contract/store.ts';
+import type { EntityStore, EntityTable } from '../contract/store.ts';
 import type { EntityHost } from '../owner/context.ts';
 import { ABSENT_ENTITY, stateIfReadable } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -11,10 +11,14 @@ import { KEEP_MS, loadKindRow } from './last-scan.ts';
 // kind therefore lists the entries that each version had when it first ran.
 
 /** The option `migrate`, in which each entry that it has lost refuses the data that needs it. */
-export async function migrationsOf(settings: EntitySettings, table: EntityTable): Promise<EntitySettings['migrate']> {
+export async function migrationsOf(
+  settings: EntitySettings,
+  store: EntityStore,
+  table: EntityTable,
+): Promise<EntitySettings['migrate']> {
   const { version, migrate } = settings;
   if (version === 1) return migrate;
-  const row = await new BatchedTable(table, settings).load(MIGRATIONS_ROW_ID);
+  const row = await new BatchedTable(table, settings, store).load(MIGRATIONS_ROW_ID);
   const { from: all = [], ofMessages = all } = stateIfReadable(row)?.migrations ?? {};
   const removed = all.filter((from) => from < version && !migrate?.[from]);
   if (removed.length === 0) return migrate;

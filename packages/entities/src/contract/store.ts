@@ -261,7 +261,7 @@ export interface EntityTable {
   readonly shards: number;
   /**
    * Milliseconds after which a call counts as failed.
-   * Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`.
+   * Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`; no limit if the store `isExclusive`.
    */
   readonly timeoutMs?: number;
   /**

@@ -100,7 +100,7 @@ async function openInstance(
   try {
     if (settings.historyMs > 0 && !table.history) throw historyUnsupportedError();
     checkSqlActors(settings, table);
-    migrate = await migrationsOf(settings, table);
+    migrate = await migrationsOf(settings, store, table);
   } catch (error) {
     await table.close();
     throw error;
@@ -117,7 +117,7 @@ async function startInstance(
 ): Promise<EntitiesInstance> {
   const { system, name } = settings;
   const peers = peersOf(system);
-  const table = new BatchedTable(opened, settings);
+  const table = new BatchedTable(opened, settings, store);
   const kind = { name, access: { system, store }, opened, table };
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
   const owner: OwnerContext = {

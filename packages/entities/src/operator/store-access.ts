@@ -12,7 +12,7 @@ import { localVersion, storedKinds } from '../stores/sorted/node-data.ts';
 import { BatchedTable } from '../table/batched-table.ts';
 import { packBytes, storableText, unpackArgument } from '../values/values.ts';
 
-/** The time limit of each call to a store, in milliseconds. */
+/** The time limit of each call to a shared store, in milliseconds. */
 const CALL_MS = 60_000;
 
 /** The ownership of a kind in a shared store. */
@@ -125,7 +125,7 @@ export async function openKind<T>(access: StoreAccess, name: string, work: (kind
     throw entityInvalidError(`kind ${JSON.stringify(name)}`, `this store has ${names.join(', ') || 'no entities'}`);
   const opened = await store.open({ system, name, shards: 1 });
   try {
-    const table = new BatchedTable(opened, { system, leaseMs: CALL_MS, timeoutMs: CALL_MS });
+    const table = new BatchedTable(opened, { system, leaseMs: CALL_MS, timeoutMs: CALL_MS }, store);
     return await work({ name, access, opened, table });
   } finally {
     await opened.close();

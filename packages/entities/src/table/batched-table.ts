@@ -5,6 +5,7 @@ import type { Standing } from '../contract/inbox.ts';
 import type { SqlRuns } from '../contract/sql-runs.ts';
 import {
   type EntityRow,
+  type EntityStore,
   type EntityTable,
   type EntityWrite,
   type LoadCheck,
@@ -16,7 +17,7 @@ import { storeUnavailableError } from '../shared/errors.ts';
 import { Batcher } from './batcher.ts';
 import { isFullError } from './full-disk.ts';
 
-/** The shortest time limit of a call to a store that names none, in milliseconds. */
+/** The shortest time limit of a call to a shared store that names none, in milliseconds. */
 const MIN_CALL_MS = 5_000;
 
 /**
@@ -109,12 +110,17 @@ export class BatchedTable {
   #slowCommitMs = 0;
   #loadRows = FIRST_LOAD_ROWS;
 
-  constructor(table: EntityTable, settings: Pick<EntitySettings, 'system' | 'timeoutMs' | 'leaseMs'>) {
+  constructor(
+    table: EntityTable,
+    settings: Pick<EntitySettings, 'system' | 'timeoutMs' | 'leaseMs'>,
+    { isExclusive }: Pick<EntityStore, 'isExclusive'> = {},
+  ) {
     this.#table = table;
     this.#clock = internalsOf(settings.system).host.clock;
     // A request keeps some of its time for another try.
-    this.#callMs =
-      table.timeoutMs ?? Math.max(MIN_CALL_MS, Math.min(settings.leaseMs, settings.timeoutMs - 2 * MIN_CALL_MS));
+    const sharedMs = Math.max(MIN_CALL_MS, Math.min(settings.leaseMs, settings.timeoutMs - 2 * MIN_CALL_MS));
+    // No other host can take over an exclusive store, and another try would only queue behind the slow one.
+    this.#callMs = table.timeoutMs ?? (isExclusive ? Number.POSITIVE_INFINITY : sharedMs);
     this.#loads = new Batcher(settings.system, {
       take: (waiting) => this.#takeLoads(waiting),
       send: (loads, lane) => this.#load(loads, `load ${lane}`),
@@ -180,7 +186,7 @@ export class BatchedTable {
         this.#hanging.set(lane, { count: count + 1, nextAt });
         fail(`no answer within ${this.#callMs} ms.`);
       };
-      let timer = this.#clock.setTimer(timeOut, this.#callMs);
+      let timer = Number.isFinite(this.#callMs) ? this.#clock.setTimer(timeOut, this.#callMs) : undefined;
       const run = async () => {
         try {
           resolve(await work(this.#table));
@@ -188,7 +194,7 @@ export class BatchedTable {
         } catch (error) {
           fail(error);
         }
-        timer.cancel();
+        timer?.cancel();
         this.#hanging.delete(lane);
       };
       void run();

@@ -3,8 +3,10 @@
 
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { createFaultyStorage, createMemoryStorage } from '@synod/runtime';
-import { describe, expect, test } from 'vitest';
+import { createFaultyStorage, createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { entities } from '../../src/index.ts';
 import { localStore } from '../../src/stores/local/index.ts';
 import { type CreateStore, testStoreContract } from './contract.ts';
 import { testHistoryContract } from './history-contract.ts';
@@ -75,6 +77,41 @@ test('a load waits until an earlier commit is durable', async () => {
   storage.setFaults({ syncMs: [20, 20] });
   const committed = table.commit([entityWrite('x')]).then(() => 'committed');
   expect(await Promise.race([committed, table.load(['x'])])).toBe('committed');
+});
+
+test.each([5_500, 70_000])('only the caller limits a request, if each sync takes %i ms', async (ms) => {
+  const clock = createVirtualClock();
+  const storage = createFaultyStorage(createMemoryStorage(), { clock });
+  const system = await createSystem({ node: 'a', storage, clock, log: false });
+  onTestFinished(() => system.kill());
+  const machine = createMachine({
+    context: { count: 0 },
+    on: { ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+  });
+  const carts = await entities({ system, name: 'cart', machine });
+  for (const id of ['ann', 'bob', 'cy', 'di']) await carts.get(id).create();
+  storage.setFaults({ syncMs: [ms, ms] });
+  const patient = { timeoutMs: 8 * ms };
+  const calls = [
+    () => carts.get('ann').send({ type: 'ADD' }, patient),
+    () => carts.get('bob').send({ type: 'ADD' }, patient),
+    () => carts.get('ann').send({ type: 'ADD' }, patient),
+    () => carts.get('new').create(undefined, patient),
+    () => carts.get('di').delete(patient),
+    () => carts.count(),
+    () => carts.get('cy').send({ type: 'ADD' }, { timeoutMs: 1_000 }),
+  ];
+  const outcomes: unknown[] = [];
+  for (const [at, call] of calls.entries()) {
+    void Promise.allSettled([call()]).then(([outcome]) => (outcomes[at] = outcome));
+    await clock.advance(600);
+  }
+  await clock.advance(patient.timeoutMs);
+  expect(outcomes).toMatchObject([
+    ...[1, 1, 2, 0].map((count) => ({ value: { context: { count } } })),
+    ...Array(2).fill({ status: 'fulfilled' }),
+    { reason: { code: 'ENTITY_TIMEOUT', definite: false } },
+  ]);
 });
 
 test('a storage without tables is refused', async () => {
