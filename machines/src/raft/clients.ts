@@ -13,6 +13,7 @@ import { answerSendOptions } from './extensions/parallel-writes.ts';
 import { redirectedReads } from './extensions/reads.ts';
 import { recordedFailures } from './extensions/rehearsals.ts';
 import { pendingCommandKey, withoutAppliedCommands } from './extensions/retries.ts';
+import { differenceAt } from './extensions/safeguard-state.ts';
 import { lastIndex } from './log.ts';
 import type { Entry } from './messages.ts';
 import { act } from './rules.ts';
@@ -73,7 +74,7 @@ export const clientActions = (stateMachine: StateMachine) => ({
     if (hash !== undefined && committed === due && stateMachine.hasHash) {
       const matches = stateMachine.hasHash(change.replicated.state, hash, last, due.at(-1)?.kind === 'noop');
       if (matches === undefined) return { change: { appliesLater: true }, set: APPLY_LATER };
-      if (!matches) return { change: { unapplied: { index: last, error: 'it gives another state', differs: true } } };
+      if (!matches) return { change: { unapplied: differenceAt(last) } };
     }
     const answered = server.batches.length > 0 ? answerBatches(server.batches, outcomes, lastApplied + 1) : undefined;
     const leave = answerSendOptions(server);

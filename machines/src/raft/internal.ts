@@ -10,6 +10,7 @@ export {
   type RegisterClient,
   sizeOf,
 } from '../_shared/replicated/index.ts';
+export { otherVotersIn } from './configuration.ts';
 export type { RaftDurableState } from './context.ts';
 export { hasMixedSchemas } from './extensions/checks.ts';
 export { endsUnhashed, hashIn, owesHash } from './extensions/hashes.ts';

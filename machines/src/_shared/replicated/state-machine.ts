@@ -15,9 +15,9 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
   /**
    * Only for Raft with `safeguards`: the same function as `apply`. If it is given, the leader calls it as it appends a
    * command, and records in the entry whether it threw. All servers then have the leader's outcome, or stop before that
-   * entry.
+   * entry. `isNew`: the leader is appending the command, so it may still refuse it. Otherwise its log had the entry.
    */
-  rehearse?(state: State, command: Command, index: number): readonly [State, Response];
+  rehearse?(state: State, command: Command, index: number, isNew?: boolean): readonly [State, Response];
   /** Only with `rehearse`: the leader has stepped down, so the runtime may drop what it keeps for rehearsals. */
   endRehearsal?(): void;
   /**

@@ -98,10 +98,16 @@ const rehearsalGuards = {
 };
 
 function rehearsalActions(stateMachine: StateMachine) {
-  const ahead = { ...stateMachine, apply: stateMachine.rehearse ?? stateMachine.apply };
+  const rehearse: NonNullable<StateMachine['rehearse']> = stateMachine.rehearse ?? stateMachine.apply;
+  const forStored: StateMachine = { ...stateMachine, apply: rehearse };
+  const forNew: StateMachine = {
+    ...forStored,
+    apply: (state, command, index) => rehearse(state, command, index, true),
+  };
 
   /** Applies `entries` to the state at `index`, without an effect on the server. */
-  function run({ settings, schemas }: RaftContext, { index, replicated }: Rehearsal, entries: readonly Entry[]) {
+  function run(ahead: StateMachine, { settings, schemas }: RaftContext, start: Rehearsal, entries: readonly Entry[]) {
+    const { index, replicated } = start;
     const applier = new EntryApplier(ahead, replicated, settings.maxSessions, schemas);
     const outcomes = entries.map((entry, at) => applier.apply(entry, index + 1 + at));
     return { outcomes, rehearsal: { index: index + entries.length, replicated: applier.finish() } };
@@ -133,7 +139,7 @@ function rehearsalActions(stateMachine: StateMachine) {
     /** If an entry of an earlier term cannot be applied, the leader commits it and then steps down. */
     beginRehearsal: act((server) => {
       const { log, lastApplied: index, replicated } = server;
-      const { outcomes, rehearsal } = run(server, { index, replicated }, log.slice(index));
+      const { outcomes, rehearsal } = run(forStored, server, { index, replicated }, log.slice(index));
       return { change: { rehearsal: outcomes.some(({ status }) => status === 'UNAPPLIED') ? 'failed' : rehearsal } };
     }),
     rehearse: act(['ClientRequest', 'ClientRequests'], (server, request) => {
@@ -141,7 +147,7 @@ function rehearsalActions(stateMachine: StateMachine) {
       if (typeof before !== 'object' || before === null) return {};
       const start = before.index > lastApplied ? before : { index: lastApplied, replicated };
       const entries = withChecks(request, log.slice(start.index)).map((entry) => checkVersion(server, entry));
-      const { outcomes, rehearsal } = run(server, start, entries);
+      const { outcomes, rehearsal } = run(forNew, server, start, entries);
       const marked = entries.map((entry, at) => withOutcome(entry, outcomes[at]));
       const hash = stateMachine.hash?.(rehearsal.replicated.state);
       if (hash !== undefined) marked.push({ ...marked.pop(), hash } as Entry);

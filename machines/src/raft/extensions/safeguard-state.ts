@@ -7,12 +7,14 @@ import type { ServerProfile } from '../profile.ts';
 export interface SafeguardStart {
   readonly safeguards: Safeguards | undefined;
   readonly machine: StateMachine;
-  readonly recovered: Pick<GroupExtensionState, 'rival' | 'schemas' | 'recovery'> | undefined;
+  readonly recovered:
+    | (Pick<GroupExtensionState, 'rival' | 'schemas' | 'recovery'> & { readonly lastIncludedIndex?: number })
+    | undefined;
 }
 
 // --- groups.ts -------------------------------------------------------------------------------------------------------
 
-/** The settings that a server reports to other servers in its profile. */
+/** What a server knows of its code and its data. Its profile tells the other servers. */
 export interface Safeguards {
   /** The version of its state machine. Default 1. */
   readonly version?: number;
@@ -21,9 +23,14 @@ export interface Safeguards {
    * It then takes part in no group, and keeps others from founding an empty one. Default false.
    */
   readonly hasOtherData?: boolean;
+  /**
+   * The index of a stored entry whose hash its code does not reach.
+   * It then applies nothing until it has another state.
+   */
+  readonly differsAt?: number | undefined;
 }
 
-export interface GroupState extends Required<Safeguards> {
+export interface GroupState extends Required<Omit<Safeguards, 'differsAt'>> {
   /** The last profile of each server that has answered since this server's start. */
   readonly profiles: Readonly<Record<Address, ServerProfile>>;
   /** The fingerprint of the schema of its commands, if it has one. */
@@ -90,12 +97,29 @@ export interface RehearsalState {
   /**
    * Only with `safeguards`: the committed entry at which `apply` threw here, but not on the leader;
    * null if there is none. `differs`: instead, the state after that entry lacks the leader's hash.
+   * `isReplay`: the input `differsAt` has said so.
    */
-  readonly unapplied?: { readonly index: number; readonly error: string; readonly differs?: true } | null;
+  readonly unapplied?: {
+    readonly index: number;
+    readonly error: string;
+    readonly differs?: true;
+    readonly isReplay?: true;
+  } | null;
 }
 
-export const rehearsals = ({ safeguards, machine }: SafeguardStart): RehearsalState =>
-  safeguards ? { unapplied: null, ...(machine.rehearse && { rehearsal: null }) } : {};
+/** The value of `unapplied` for a state that lacks the hash of the entry at `index`. */
+export const differenceAt = (index: number) => ({ index, error: 'it gives another state', differs: true }) as const;
+
+export function rehearsals({ safeguards, machine, recovered }: SafeguardStart): RehearsalState {
+  if (!safeguards) return {};
+  const { differsAt = 0 } = safeguards;
+  // A server that restarts within its process gets the same input, perhaps after its repair.
+  const differs = differsAt > (recovered?.lastIncludedIndex ?? 0);
+  return {
+    unapplied: differs ? { ...differenceAt(differsAt), isReplay: true } : null,
+    ...(machine.rehearse && { rehearsal: null }),
+  };
+}
 
 // --- rebuilds.ts -----------------------------------------------------------------------------------------------------
 
