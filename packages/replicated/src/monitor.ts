@@ -115,7 +115,8 @@ export class ReplicaMonitor {
     if (group && group.version < required)
       return errors.versionOutdated(this.#name, system.node, group.version, required);
     if (unapplied && !unapplied.differs) return errors.entryUnapplied(this.#name, system.node, unapplied);
-    if (unapplied && leaderlessMs >= REPAIR_MS) return errors.stateDiffers(this.#name, system.node, unapplied.index);
+    if (unapplied && leaderlessMs >= REPAIR_MS)
+      return errors[unapplied.isReplay ? 'replayDiffers' : 'stateDiffers'](this.#name, system.node, unapplied.index);
     const finding = findingOf(context, leaderlessMs);
     if (finding) return errors.groupMismatch(this.#name, system.node, finding);
     const learners = (Object.keys(context.configurations.at(-1)?.learners ?? {}) as Address[]).map(nodeOf);

@@ -5,6 +5,12 @@ import type { GroupFinding } from './findings.ts';
 export const RECOVERY_HINT =
   'If most disks are lost or come from backups, run "synod recover" on one node; see packages/docs/book/restore.md.';
 
+const FORMER_CODE_HINT =
+  'Start the former code, wait until status() has a leader, and call system.shutdown() before you deploy again.';
+
+const OTHER_NODES_HINT =
+  'Start the other nodes: once a majority serves, it takes their state. If they refuse too, start one with the former code, and deploy it again once the others have caught up.';
+
 /** Why a recovered node does not serve. `what` names the data. */
 export const describeRivals = (what: string, self: string, nodes: readonly string[]): string =>
   `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group that may have a leader, on ${nodes.join(', ')}. A node that was started empty before the recovery may have joined the former group. Keep one group, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost, so prefer the one that clients have used.`;
@@ -57,6 +63,13 @@ export const replicaErrors = (prefix: string) => ({
     new SynodError(
       'REPLICAS_DIFFER',
       `The commands up to index ${index} of "${name}" give ${node} another state than they gave their leader, and no leader offers that state. The replica keeps its data and serves no requests. Start the other nodes; if that does not help, start one with the former code. To accept the new result, or if apply is not deterministic, run "synod recover"; see packages/docs/reference/replication.md.`,
+      { details: { name, node, index } },
+    ),
+
+  replayDiffers: (name: string, node: string, index: number, isAlone = false) =>
+    new SynodError(
+      'REPLICATED_REPLAY_DIFFERS',
+      `${node} does not serve "${name}", because its stored commands up to index ${index} now give another state: apply or initial has changed, or apply is not deterministic. Its data is kept. ${isAlone ? FORMER_CODE_HINT : OTHER_NODES_HINT} Only if no code gives that state, copy the data and run "synod recover", which accepts the new result; see packages/docs/reference/replication.md.`,
       { details: { name, node, index } },
     ),
 

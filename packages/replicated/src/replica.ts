@@ -43,8 +43,11 @@ export interface ReplicaOptions extends ClientOptions {
 
 interface StartRules<State> {
   readonly recovery?: RecoveryRules<State>;
-  /** Called after a recovery is carried out. It throws if the stored replica must not start. */
-  readonly checkStored?: (() => Promise<void>) | undefined;
+  /**
+   * Called after a recovery is carried out. It throws if the stored replica must not start, and returns the index of a
+   * stored hash that this code does not reach, if any.
+   */
+  readonly checkStored?: (() => Promise<number | undefined>) | undefined;
   /** Whether the replica's state may be wrong, so that it must answer no read. */
   readonly differs?: (() => boolean) | undefined;
 }
@@ -77,7 +80,8 @@ export async function startReplica<State, Command, Response>(
   // An empty group would hide the node's other data.
   if (!safeguards.hasOtherData)
     await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });
-  await options.checkStored?.();
+  const differsAt = await options.checkStored?.();
+  if (differsAt) input.safeguards = { ...safeguards, differsAt };
   const actor = await system.spawn(name, raft(stateMachine), { ...spawn, input });
   noteRecovery(system, actor);
   return new Replica(stateMachine, options, actor);

@@ -49,15 +49,15 @@ export interface Applied<Command, Answer> {
  * One node's handle on a replicated state machine. Any node accepts any request, and retries it until it is answered or
  * times out. The field `definite` of an error says whether the command certainly had no effect. All requests can throw
  * `REPLICATED_NO_LEADER`, `REPLICATED_TIMEOUT`, `REPLICATED_STORAGE_FAILED`, `REPLICATED_GROUP_MISMATCH`,
- * `REPLICATED_CODE_OUTDATED`, `ACTOR_HALTED` and `SYSTEM_STOPPED`.
+ * `REPLICATED_CODE_OUTDATED`, `REPLICATED_REPLAY_DIFFERS`, `ACTOR_HALTED` and `SYSTEM_STOPPED`.
  */
 export interface Replicated<State, Command, Answer> {
   readonly node: string;
   /**
    * Applies `command` once on all nodes and returns its answer.
    * @throws SynodError `REPLICATED_COMMAND_INVALID`, `REPLICATED_COMMAND_TOO_LARGE`, `NOT_SERIALISABLE`;
-   * `REPLICATED_COMMAND_FAILED` if the state machine threw; `REPLICATED_VERSION_PENDING`, `REPLICATED_SESSION_EXPIRED`,
-   * `REPLICATED_STORAGE_FULL`, `REPLICATED_QUOTA_REACHED`.
+   * `REPLICATED_COMMAND_FAILED` if `apply` threw, read the clock or drew a random number; `REPLICATED_VERSION_PENDING`,
+   * `REPLICATED_SESSION_EXPIRED`, `REPLICATED_STORAGE_FULL`, `REPLICATED_QUOTA_REACHED`.
    */
   execute(command: Command, options?: CommandOptions): Promise<Answer>;
   /**
@@ -104,7 +104,7 @@ export interface Replicated<State, Command, Answer> {
 /**
  * Starts this node's replica of a state machine, and recovers its data from the system's storage.
  * @throws SynodError what `system.spawn` throws: `NAME_TAKEN` if the system has a replicated state machine of this
- * name. `REPLICATED_REPLAY_DIFFERS` if this code gives the stored commands another result;
+ * name. `REPLICATED_REPLAY_DIFFERS` if this code gives the stored commands of the only voter another result;
  * `REPLICATED_RECOVERY_NEEDED` if the storage is a backup.
  */
 export async function replicate<State, Command, Answer>(

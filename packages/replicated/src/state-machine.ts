@@ -7,7 +7,8 @@ import { type SchemaChecker, schemaOf } from './commands/schema.ts';
 
 /**
  * A deterministic state machine to replicate. All nodes apply the same commands in the same order, so `apply` must
- * depend on nothing but its arguments: no time, no randomness, no outside variables.
+ * depend on nothing but its arguments: no time, no randomness, no outside variables. A command for which it reads the
+ * clock or draws a random number fails.
  * A state is never changed: `apply` returns a new one, which may share parts with the old one.
  */
 export interface StateMachine<State, Command, Answer> {
@@ -90,7 +91,8 @@ export function toRaftStateMachine<State, Command, Answer>(
     get initial() {
       return applier.initial();
     },
-    rehearse: (state, command, index) => applier.rehearse(state, command, index),
+    // Synod's own state machines have no checker, and need no watch.
+    rehearse: (state, command, index, isNew) => applier.rehearse(state, command, index, !!checker && !!isNew),
     endRehearsal: () => applier.endRehearsal(),
     apply: (state, command, index) => applier.apply(state, command, index),
     since(command) {

@@ -42,18 +42,24 @@ const hugeInPlace = (fee: number): Code => ({
 
 const NAMES = ['a', 'b', 'c'] as const;
 const REFUSAL = { code: 'REPLICATED_REPLAY_DIFFERS', message: expect.stringMatching(/shutdown.*synod recover/) };
+const WAITING = { ...REFUSAL, message: expect.stringMatching(/Start the other nodes.*former code.*synod recover/) };
 
 /** Starts nodes that have sold for 990 cents. */
 async function start(stateMachine: Code, names: readonly Name[] = ['a']) {
   const cluster = await ReplicatedTestCluster.start({ stateMachine }, names);
   for (let count = 0; count < 10; count++) await cluster.settle(cluster.node('a').execute(100));
   const total = (name: Name = 'a') => cluster.settle(cluster.node(name).read(({ total }) => total));
-  async function expectRefusal(code: Code, name: Name = 'a') {
-    await cluster.kill(name);
-    await expect(cluster.start(name, { stateMachine: code })).rejects.toMatchObject(REFUSAL);
-    await cluster.kill(name);
+  async function expectRefusal(code: Code) {
+    await cluster.kill('a');
+    await expect(cluster.start('a', { stateMachine: code })).rejects.toMatchObject(REFUSAL);
+    await cluster.kill('a');
   }
-  return { cluster, total, expectRefusal };
+  async function crash(code: Code, ...crashed: Name[]) {
+    for (const name of crashed) await total(name);
+    for (const name of crashed) await cluster.kill(name);
+    for (const name of crashed) await cluster.start(name, { stateMachine: code, raft: { snapshotBytes: 1 } });
+  }
+  return { cluster, total, expectRefusal, crash };
 }
 
 describe.each<[string, Code, Code, number]>([
@@ -79,6 +85,57 @@ describe.each<[string, Code, Code, number]>([
     await cluster.start('a', { stateMachine: after });
     expect(await total()).toBe(replayed);
   });
+
+  it("takes the leader's state after a crash, and never shows its own", async () => {
+    const { cluster, total, crash } = await start(before, NAMES);
+    for (const name of NAMES) {
+      await crash(after, name);
+      const shown = new Set([after.initial.total]);
+      cluster.node(name).state$.subscribe(({ total }) => shown.add(total));
+      expect(await total(name)).toBe(990);
+      expect([...shown]).toEqual([after.initial.total, 990]);
+    }
+    await crash(after, ...NAMES);
+    for (const name of NAMES) expect(await total(name)).toBe(990);
+  });
+
+  it('refuses requests after a crash only until a majority serves', async () => {
+    const { cluster, total, crash } = await start(before, NAMES);
+    await total('b');
+    await cluster.kill('a');
+    await crash(after, 'b', 'c');
+    await expect(total('b')).rejects.toMatchObject(WAITING);
+    await expect(cluster.settle(cluster.node('c').execute(1))).rejects.toMatchObject({ ...WAITING, definite: true });
+    expect(cluster.node('c').status().problem).toMatchObject(WAITING);
+    await cluster.kill('b');
+    await cluster.start('a');
+    await cluster.until(() => cluster.leader);
+    expect(await total('c')).toBe(990);
+    expect(cluster.node('c').status().problem).toBeUndefined();
+  });
+});
+
+it("a replica takes the leader's state if its replay throws because it differs", async () => {
+  const { cluster, total, crash } = await start(till(1), NAMES);
+  const apply: Code['apply'] = (state, cents, index) => {
+    if (state.total === 2 * 98) throw new Error('no such total');
+    return till(2).apply(state, cents, index);
+  };
+  const { follower } = cluster;
+  await crash({ ...till(2), apply }, follower);
+  expect(await total(follower)).toBe(990);
+});
+
+it.each([0, 5_000])('replicas whose replay differs store nothing of it, if they stop after %i ms', async (ms) => {
+  const { cluster, total, crash } = await start(withDate(1), NAMES);
+  await cluster.clock.advance(3_000);
+  // The leader cannot afford a hash for the last of these.
+  for (let count = 0; count < 20; count++) await cluster.settle(cluster.node('a').execute(100));
+  await crash(withDate(2), ...NAMES);
+  await cluster.clock.advance(ms);
+  for (const name of NAMES) await cluster.shutDown(name);
+  for (const name of NAMES) await cluster.start(name);
+  for (const name of NAMES) expect(await total(name)).toBe(30 * 99);
 });
 
 it('code that changes only later commands starts after a crash', async () => {
@@ -164,12 +221,8 @@ it('a large state that cannot be frozen is hashed within seconds', async () => {
   expect(await total()).toBe(990);
 });
 
-it('a follower refuses other code too, and a new member gets the state that the former code has left', async () => {
-  const { cluster, total, expectRefusal } = await start(till(1), NAMES);
-  for (const name of NAMES) await total(name);
-  const { follower } = cluster;
-  await expectRefusal(till(2), follower);
-  await cluster.start(follower);
+it('a new member gets the state that the former code has left', async () => {
+  const { cluster, total } = await start(till(1), NAMES);
   for (const name of NAMES) {
     await total(name);
     await cluster.shutDown(name);
@@ -288,12 +341,13 @@ describe.each<[string, (fee: number) => Code]>([
   });
 
   it('is hashed under load, which loses no command', async () => {
-    const { cluster, total, expectRefusal } = await start(code(1), NAMES);
+    const { cluster, total, crash } = await start(code(1), NAMES);
     const end = sell(cluster, NAMES);
     await cluster.clock.advance(code === withDate ? 500 : 3_000);
     const sales = await end();
     for (const name of NAMES) expect(await total(name)).toBe(990 + 99 * sales);
-    await expectRefusal(code(2), cluster.follower);
+    await crash(code(2), ...NAMES);
+    await expect(total()).rejects.toMatchObject(WAITING);
   });
 
   it('keeps the results of each leader during a rolling deployment', async () => {

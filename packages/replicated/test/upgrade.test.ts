@@ -218,6 +218,15 @@ describe.each(releasesFrom('0.9.0'))('the log of a replica of $version', (releas
     expect(await withList(NEW_BUILD, directory, list, read)).toEqual([1, 2, 3]);
   });
 
+  it('opens after a crash with an apply that reads the clock, which only new commands may not', async () => {
+    const { directory } = await stored('crashed');
+    const timed: typeof list = { ...list, apply: (...args) => (Date.now() > 0 ? list : doubling).apply(...args) };
+    await withList(NEW_BUILD, directory, timed, async (numbers, system) => {
+      await expect(numbers.execute(4)).rejects.toMatchObject({ code: 'REPLICATED_COMMAND_FAILED' });
+      expect(await read(numbers, system)).toEqual([1, 2, 3]);
+    });
+  });
+
   it('has its final state after a shutdown, which other code keeps', async () => {
     const { directory } = await stored('stopped');
     expect(await withList(NEW_BUILD, directory, doubling, read)).toEqual([1, 2, 3]);

@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { copyOf, shareObjects } from './copy.ts';
 import { StateFreezer } from './freezer.ts';
 import { lossIn } from './losses.ts';
+import { ImpureApply, refuseImpure } from './purity.ts';
 import { RehearsedResults } from './rehearsed-results.ts';
 import { packedSnapshots } from './snapshots.ts';
 import { LARGE_BYTES, SpareState } from './spare-state.ts';
@@ -44,6 +45,8 @@ export class CommandApplier<State, Command, Answer> {
   readonly #results: RehearsedResults<State, Command, CommandOutcome<Answer>>;
   readonly #spare: SpareState<State, Command, CommandOutcome<Answer>>;
   #bytes = 0;
+  /** The index of the command for which `apply` is being watched. A new spare gets earlier commands meanwhile. */
+  #watchedIndex: number | undefined;
   /** The kept state after the last command. Undefined if none has followed the last restore. */
   #latest: { readonly state: State; readonly index: number } | undefined;
 
@@ -151,7 +154,8 @@ export class CommandApplier<State, Command, Answer> {
     // A read gives nothing to the state, so its Dates must not make the freezer ask for copies.
     const isRead = machine.isRead?.(command);
     const own = machine.snapshots || isRead ? copyOf(command) : this.#freezer.freeze(copyOf(command), 'command');
-    const result = machine.apply(state, own, index);
+    const apply = () => machine.apply(state, own, index);
+    const result = index === this.#watchedIndex && !isRead ? refuseImpure(apply) : apply();
     assert(Array.isArray(result) && result.length === 2, 'apply must return [state, answer]');
     const [next, answer] = result as readonly [State, Answer];
     assert(next === state || !isRead, 'apply changed the state for a command that isRead calls a read');
@@ -160,8 +164,26 @@ export class CommandApplier<State, Command, Answer> {
     return [this.#frozen(next), { answer: this.#freezer.freeze(copyOf(answer), 'answer') }];
   };
 
-  rehearse(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
-    return (this.#copies ? this.#spare : this.#results).rehearse(state, command, index);
+  /**
+   * `isWatched`: the command fails if `apply` reads the clock or draws a random number. That is only for new commands,
+   * because one that a log has must keep its outcome.
+   */
+  rehearse(
+    state: State,
+    command: Command,
+    index: number,
+    isWatched: boolean,
+  ): readonly [State, CommandOutcome<Answer>] {
+    if (isWatched) this.#watchedIndex = index;
+    try {
+      return (this.#copies ? this.#spare : this.#results).rehearse(state, command, index);
+    } catch (error) {
+      // `apply` has run to its end, so even a large spare must go.
+      if (error instanceof ImpureApply) this.#spare.drop();
+      throw error;
+    } finally {
+      this.#watchedIndex = undefined;
+    }
   }
 
   endRehearsal(): void {

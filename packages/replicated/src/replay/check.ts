@@ -2,17 +2,20 @@ import {
   type Entry,
   type FinalSnapshot,
   hashIn,
+  otherVotersIn,
   type RaftDurableState,
   replayLog,
 } from '@synod/machines/internal/raft';
 import type { RaftSettings, StateMachine } from '@synod/machines/raft';
-import { SynodError } from '@synod/protocol';
+import { address } from '@synod/protocol';
 import type { DurableChange } from '@synod/protocol/internal/host';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { createErrors } from '../errors.ts';
 
 // A restarted replica applies the commands after its snapshot again, perhaps with other code. Before it starts, it
-// does so once for a test, and compares the result with the latest hash that it has stored.
+// does so once for a test, and compares the result with the latest hash that it has stored. If they differ, it starts
+// without applying any, so that it neither shows nor stores the wrong state.
 
 /** The field beside Raft's own in which a replica that has stopped cleanly stores the result of its log. */
 const FINAL_STATE = 'synod.finalState';
@@ -64,27 +67,38 @@ export async function saveFinalState<State>({ system, name, raft, createMachine,
   await write({ ...end, parts: save() }, { field: 'log', kind: 'sequence', keep: index - 1, items });
 }
 
+/** The index of the last stored hash that this code gets to, if its state then has another one. */
+function findDifference<State>(replay: Replay<State>, stored: Stored): number | undefined {
+  const known = findLast(stored, hasHash);
+  if (!known) return undefined;
+  const { state, unapplied } = replayLog(replay.createMachine(), { ...stored, log: known.log }, replay.raft);
+  // An earlier difference may be the reason why `apply` throws.
+  if (unapplied) return findDifference(replay, { ...stored, log: known.log.take(unapplied.index - 1) });
+  return replay.hashOf(state) === hashIn(known.entry) ? undefined : known.index;
+}
+
 /**
- * Returns the state that `saveFinalState` has stored, if any.
- * @throws SynodError `REPLICATED_REPLAY_DIFFERS` if the stored commands give another state than they once did.
+ * Returns the index up to which the stored commands give another state than they once did, or else the state that
+ * `saveFinalState` has stored, if any.
+ * @throws SynodError `REPLICATED_REPLAY_DIFFERS` instead of that index, if no other voter can supply the state.
  */
-export async function checkReplay<State>(replay: Replay<State>): Promise<FinalSnapshot | undefined> {
-  const { system, name, version, raft, createMachine, hashOf } = replay;
+export async function checkReplay<State>(
+  replay: Replay<State>,
+): Promise<{ readonly differsAt?: number; readonly final?: FinalSnapshot | undefined }> {
+  const { system, name, version } = replay;
   const { host, cells } = internalsOf(system);
-  if (cells.has(name)) return undefined;
+  if (cells.has(name)) return {};
   const stored: Stored = (await host.storage.recover(name)) ?? {};
   const known = findLast(stored, hasHash);
   const final = stored[FINAL_STATE];
-  const kept = final?.parts && { ...final, parts: final.parts };
+  const kept = { final: final?.parts && { ...final, parts: final.parts } };
   // After a clean stop, the final state or the leader's repairs any difference.
   if (!known || (final?.lastIncludedIndex === known.index && final.lastIncludedTerm === known.entry.term)) return kept;
+  const configuration = stored.configurations?.at(-1);
   // A replica whose code is too old for its log starts, serves nothing, and says so.
-  if (version < (stored.configurations?.at(-1)?.version ?? 1)) return kept;
-  const { state, unapplied } = replayLog(createMachine(), { ...stored, log: known.log }, raft);
-  if (unapplied || hashOf(state) === hashIn(known.entry)) return kept;
-  throw new SynodError(
-    'REPLICATED_REPLAY_DIFFERS',
-    `${system.node} does not start "${name}", because its stored commands up to index ${known.index} now give another state: apply or initial has changed, or apply is not deterministic. To keep the state, start the former code, wait until status() has a leader, and call system.shutdown() before you deploy again. To accept the new result, run "synod recover"; see packages/docs/reference/replication.md.`,
-    { details: { name, node: system.node, index: known.index } },
-  );
+  if (version < (configuration?.version ?? 1)) return kept;
+  const differsAt = findDifference(replay, stored);
+  if (differsAt === undefined) return kept;
+  if (configuration && otherVotersIn(configuration, address(name, system.node)).length > 0) return { differsAt };
+  throw createErrors().replayDiffers(name, system.node, differsAt, true);
 }

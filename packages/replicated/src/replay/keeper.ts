@@ -63,8 +63,10 @@ export class PastKeeper<State, Command, Answer> {
   }
 
   /** Call before the replica starts. @throws SynodError `REPLICATED_REPLAY_DIFFERS`. */
-  readonly checkReplay = async (): Promise<void> => {
-    this.#final = await checkReplay(this.#replay);
+  readonly checkReplay = async (): Promise<number | undefined> => {
+    const { differsAt, final } = await checkReplay(this.#replay);
+    this.#final = final;
+    return differsAt;
   };
 
   get #replay(): Replay<State> {
@@ -154,7 +156,9 @@ export class PastKeeper<State, Command, Answer> {
     const replica = this.#replica;
     if (this.#isClosed || !replica) return;
     this.#stop();
-    if (replica.problem || this.#isInDoubt || this.#parts.machine.applier.findLoss(replica.state)) return;
+    // Code that has not reached a hash of the log must not add one.
+    if (replica.problem || replica.context.unapplied || this.#isInDoubt) return;
+    if (this.#parts.machine.applier.findLoss(replica.state)) return;
     this.#savesFinalState = replica.status().disk.state === 'ready';
     replica.actor.send({ type: 'snapshot.request' });
     // Without the snapshot, the next start tests the log.

@@ -56,4 +56,4 @@ export function keepRepaired(
 }
 
 const takesState = (name: string, node: string, index: number) =>
-  `"${name}": the commands up to index ${index} give ${node} another state than their leader, so it takes a snapshot of the leader's. That is expected if apply or initial has just changed. Otherwise remove time and randomness from apply, or the next change of the leader may stop all nodes.`;
+  `"${name}": the commands up to index ${index} give ${node} another state than their leader, so it takes a snapshot of the leader's. That is expected if apply or initial has just changed. Otherwise let apply depend only on its arguments, or the next change of the leader may stop all nodes.`;

@@ -3,7 +3,7 @@ import type { Fleet } from './fleet.ts';
 import type { Booking } from './journal.ts';
 import { succeeds } from './service.ts';
 
-// Mistakes of an operator that a node must refuse.
+// Mistakes of an operator that a node must refuse or repair.
 
 /** A node crashes, and gets code that books another amount for the last command that the node has applied. */
 export async function changeApply(fleet: Fleet, members: readonly string[], random: RandomStream): Promise<void> {
@@ -17,17 +17,16 @@ export async function changeApply(fleet: Fleet, members: readonly string[], rand
   // A leader may answer before its own disk has an entry.
   await world.sleep(100);
   await fleet.stop(node, 'crash');
-  const refusal = await fleet.start(node, { rewrites }).catch((error: { code?: string }) => error);
+  fleet.mayDiffer = true;
+  const joins = members.length > 2 && random.chance(0.5);
+  if (joins) world.erase(node);
+  const setup = { rewrites, ...(joins && { nodes: members, join: true }) };
+  const refusal = await fleet.start(node, setup).catch((error: { code?: string }) => error);
   if (refusal && refusal.code !== 'REPLICATED_REPLAY_DIFFERS') throw refusal;
-  // A node that has the command in its snapshot may start. Each read checks the amounts.
+  world.check('a majority repairs a replay', !!refusal && members.length > 1 && `${node} does not start`);
+  // A node that has the command in its snapshot may start alone. Each read checks the amounts.
   if (refusal) world.count(`refused: ${refusal.code}`);
-  const joins = refusal && members.length > 2 && random.chance(0.5);
-  if (joins) {
-    world.erase(node);
-    fleet.mayDiffer = true;
-    await fleet.start(node, { nodes: members, join: true });
-  }
-  if (joins || !refusal) await succeeds(world, 'each replica catches up', () => fleet.read(node));
+  else await succeeds(world, 'each replica catches up', () => fleet.read(node));
   await fleet.restart(node, { rewrites: undefined });
   fleet.mayDiffer = false;
 }
