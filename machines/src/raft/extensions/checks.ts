@@ -65,9 +65,13 @@ export const hasMixedSchemas = ({ group, peers }: RaftContext): boolean =>
   peers.some((peer) => (group?.profiles[peer]?.schemas?.at(-1) ?? group?.schema) !== group?.schema);
 
 /** A server with a new disk learns from its peers which schemas came before its own, and retries a refused entry. */
-export function learnedSchemas({ schemas, group }: RaftContext, profile: ServerProfile): Partial<RaftContext> {
+export function learnedSchemas(
+  { schemas, group, unapplied }: RaftContext,
+  profile: ServerProfile,
+): Partial<RaftContext> {
   if (!schemas || !profile.schemas || !group?.schema) return {};
   const earlier = profile.schemas.slice(0, Math.max(0, profile.schemas.indexOf(group.schema)));
   const unknown = earlier.filter((schema) => !schemas.includes(schema));
-  return unknown.length > 0 ? { schemas: [...unknown, ...schemas], unapplied: null } : {};
+  if (unknown.length === 0) return {};
+  return { schemas: [...unknown, ...schemas], ...(!unapplied?.isReplay && { unapplied: null }) };
 }
