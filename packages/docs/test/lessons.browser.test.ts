@@ -96,14 +96,22 @@ describe('a visitor', () => {
     const { page, complaints } = await open(context, `${site.url}protocols/two-phase-commit.html`);
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await page.getByRole('link', { name: 'Play it in your browser' }).click();
+    // The votes are on their way for only 1.5 seconds, which a busy test can miss. So the page pauses the run itself.
+    await button(page, 'Pause').evaluate((pause: HTMLElement) => {
+      const observer = new MutationObserver(() => {
+        const messages = [...document.querySelectorAll('.stage-message')];
+        if (messages.filter(({ textContent }) => textContent === 'Vote').length < 2) return;
+        observer.disconnect();
+        pause.click();
+      });
+      observer.observe(document.body, { childList: true, subtree: true });
+    });
     await button(page, 'Commit at c').dblclick();
-    await page
-      .locator('.stage-message', { hasText: /^Vote$/ })
-      .nth(1)
-      .waitFor();
-    await page.keyboard.press('Space');
+    await button(page, 'Continue').waitFor();
     await button(page, 'Kill c').click();
     await expect.poll(() => texts(page, '.exercise .done')).toHaveLength(2);
+    await page.keyboard.press('Space');
+    await button(page, 'Pause').waitFor();
     await page.getByRole('slider', { name: 'Speed' }).press('End');
     await page.locator('.exercise-outcome.seen').waitFor();
     await button(page, 'Restart c').click();
