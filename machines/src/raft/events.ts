@@ -83,6 +83,8 @@ export type RaftEvent =
   | { readonly type: 'election.due' }
   /** Input from the embedder: `server`, whose messages cannot reach this one, is in another group with a leader. */
   | { readonly type: 'rival.met'; readonly server: Address }
+  /** Input from the embedder: whether it knows that this node has not taken part in the group with an earlier disk. */
+  | { readonly type: 'disk.vouched'; readonly isVouchedFor: boolean }
   /** A server asks its rival again. */
   | { readonly type: 'rival.due' }
   /** The successor did not take over in time. */

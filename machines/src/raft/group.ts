@@ -93,9 +93,17 @@ export function rivalOf(server: RaftContext): Address | undefined {
 export const silentFounders = ({ peers, group }: RaftContext): readonly Address[] =>
   peers.filter((peer) => !group?.profiles[peer]);
 
-/** Whether an empty server may take part in founding a group: all founders have answered, and no server has data. */
-export const mayFound = (server: RaftContext): boolean =>
-  silentFounders(server).length === 0 && profilesIn(server).every(([, { holds }]) => holds === 'nothing');
+/**
+ * Whether an empty server may take part in founding a group: no server has data, and all founders have answered.
+ *
+ * A silent founder may have a group that it has founded with an earlier disk of this server. If the embedder rules that
+ * out, this is a Raft server that has forgotten nothing, and a majority is enough.
+ */
+export function mayFound(server: RaftContext): boolean {
+  if (profilesIn(server).some(([, { holds }]) => holds !== 'nothing')) return false;
+  const silent = silentFounders(server).length;
+  return silent === 0 || (!!server.group?.isVouchedFor && 2 * silent <= server.peers.length);
+}
 
 /** Whether the data of other servers, or its own data outside of Raft, keeps a server from leading. */
 export const mustYield = (server: RaftContext): boolean =>

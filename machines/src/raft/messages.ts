@@ -233,8 +233,13 @@ export const identityRefused = v.object({ type: v.literal('IdentityRefused'), kn
 /**
  * AskProfile: any → any server (no paper). It asks what the receiver's disk holds.
  * With `isRecovering`, the sender's group was recovered, and still waits for its peers.
+ * With `asksForGroups`, the receiver's embedder answers, with the names of all groups on that disk.
  */
-export const askProfile = v.object({ type: v.literal('AskProfile'), isRecovering: v.exactOptional(v.literal(true)) });
+export const askProfile = v.object({
+  type: v.literal('AskProfile'),
+  isRecovering: v.exactOptional(v.literal(true)),
+  asksForGroups: v.exactOptional(v.literal(true)),
+});
 
 /**
  * Profile: any → any server (no paper). It answers AskProfile, and precedes a successor's RequestVote.

@@ -43,6 +43,8 @@ export type RaftEmitted =
   | { readonly type: 'snapshotDeferred'; readonly index: number; readonly part: unknown }
   /** This server's disk is older than the other servers have recorded. It votes again once it has caught up. */
   | { readonly type: 'identityRefused' }
+  /** `from` asks the embedder in which groups this node has taken part. */
+  | { readonly type: 'groupsAsked'; readonly from: Address }
   /** `server` has the data of another group, so this server does not join its elections or accept its entries. */
   | { readonly type: 'groupRefused'; readonly server: Address };
 

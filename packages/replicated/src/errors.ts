@@ -40,25 +40,27 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
     ...memberErrors(prefix),
     ...replicaErrors(prefix),
 
-    noLeader: (timeoutMs: number, cause: unknown) =>
+    /** `wait`: names the nodes for which the local replica waits. */
+    noLeader: (timeoutMs: number, cause: unknown, wait?: SynodError) =>
       new SynodError(
         `${prefix}_NO_LEADER`,
-        `Found no leader within ${timeoutMs} ms; try again, or check that a majority of the nodes is running.`,
+        `Found no leader within ${timeoutMs} ms${wait ? `. ${wait.message}` : '; try again, or check that a majority of the nodes is running.'}`,
         { cause },
       ),
 
-    waitsForMajority: (name: string, node: string, voters: readonly string[]) =>
+    waitsForMajority: (name: string, node: string, voters: readonly string[], nodes: readonly string[]) =>
       new SynodError(
         `${prefix}_NO_LEADER`,
-        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. Check that they are running, and can reach each other. ${RECOVERY_HINT}`,
+        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. It gets no vote from ${nodes.join(', ')}; check that these nodes are running, and can reach each other. ${RECOVERY_HINT}`,
+        { details: { name, nodes } },
       ),
 
-    timedOut: (timeoutMs: number, definite: boolean, cause: unknown) =>
+    timedOut: (timeoutMs: number, definite: boolean, cause: unknown, wait?: SynodError) =>
       new SynodError(
         `${prefix}_TIMEOUT`,
-        definite
+        (definite
           ? `No response within ${timeoutMs} ms; ${nothing}, so you can try again.`
-          : `No response within ${timeoutMs} ms; the ${command} may still take effect, so ${check} before you try again.`,
+          : `No response within ${timeoutMs} ms; the ${command} may still take effect, so ${check} before you try again.`) + (wait ? ` ${wait.message}` : ''),
         { definite, cause },
       ),
 

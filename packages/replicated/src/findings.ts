@@ -31,6 +31,9 @@ export interface GroupFinding {
 /** How long an empty replica waits for an existing group's log before its requests fail at once, in milliseconds. */
 export const JOINING_MS = 10_000;
 
+/** The time within which a replica without a leader has asked its peers again, and got their answers. */
+export const askingMs = ({ settings }: RaftContext): number => 1_000 + 2 * settings.electionTimeoutMs[1];
+
 /** The finding about a server whose profile is that of another group. */
 export function foreignFinding({ group }: RaftContext, server: Address): GroupFinding {
   const { holds, isForked } = group?.profiles[server] ?? {};
@@ -56,14 +59,13 @@ function votersWithOtherDisks(context: RaftContext, voters: Voters, hasAsked: bo
 
 /** Why a replica must not serve, or cannot without an operator. `leaderlessMs`: how long it has had no leader. */
 export function findingOf(context: RaftContext, leaderlessMs: number): GroupFinding | undefined {
-  const { self, group, configurations, settings } = context;
+  const { self, group, configurations } = context;
   if (group?.hasOtherData) return { kind: 'other data', nodes: [nodeOf(self)] };
   const [first, ...others] = context.recovery?.rivals.map(nodeOf) ?? [];
   if (first) return { kind: 'rivals', nodes: [first, ...others] };
   const rival = rivalOf(context);
   if (rival) return foreignFinding(context, rival);
-  // By this time, the replica has asked its peers again.
-  const hasAsked = leaderlessMs >= 1_000 + 2 * settings.electionTimeoutMs[1];
+  const hasAsked = leaderlessMs >= askingMs(context);
   const { voters = {}, oldVoters = {} } = configurations.at(-1) ?? {};
   for (const quorum of [voters, oldVoters]) {
     const [lost, ...alsoLost] = votersWithOtherDisks(context, quorum, hasAsked);

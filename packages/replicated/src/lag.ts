@@ -1,6 +1,6 @@
 import type { RaftDurableState } from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
-import { type Address, nodeOf } from '@synod/protocol';
+import { type Address, nodeOf, type SynodError } from '@synod/protocol';
 import type { StorageCondition } from '@synod/runtime/internal';
 
 /** How long a replica may take to catch up with its group, in milliseconds. */
@@ -12,6 +12,7 @@ const STORE_MS = 3_000;
 interface LagSource {
   readonly node: string;
   readonly context: RaftContext;
+  readonly wait: SynodError | undefined;
   status(): { readonly disk: StorageCondition };
   catchUp(options: { readonly timeoutMs: number }): Promise<void>;
   flush(timeoutMs: number): Promise<void>;
@@ -56,6 +57,8 @@ export async function lagOf(replica: LagSource, isRunning: boolean): Promise<str
   } catch {
     const { state } = replica.status().disk;
     if (state !== 'ready') return because(`the node's disk ${state === 'full' ? 'is full' : 'has failed'}`);
+    const awaited = replica.wait?.details?.nodes as readonly string[] | undefined;
+    if (awaited) return because(`the node has no leader, and waits for ${awaited.join(', ')}`);
     return because('the node is behind its group, or cannot tell');
   }
 }

@@ -12,7 +12,7 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { EMPTY, type Observable } from 'rxjs';
 import type { RaftActor } from './detector.ts';
 import type { RequestErrors } from './errors.ts';
-import { findingOf, foreignFinding, JOINING_MS } from './findings.ts';
+import { askingMs, findingOf, foreignFinding, JOINING_MS } from './findings.ts';
 import { isRemoved } from './members.ts';
 
 /** How long the leader of a recovered group waits for its peers before it logs their absence, in milliseconds. */
@@ -39,6 +39,8 @@ export class ReplicaMonitor {
   readonly #cell: ReturnType<ReturnType<typeof internalsOf>['cells']['get']>;
   readonly #name: string;
   readonly #warnings = new Set<string>();
+  /** When each server last granted this replica a vote or a pre-vote. */
+  readonly #grantedAt = new Map<Address, number>();
   #before: RaftContext | undefined;
   #problem: SynodError | undefined;
   #leaderlessSince: number | undefined;
@@ -81,6 +83,28 @@ export class ReplicaMonitor {
     return isSynodError(failure, 'ACTOR_HALTED') ? failure : this.#problem;
   }
 
+  /** Names the nodes for which the replica waits while it has no leader. Its requests wait too. */
+  get wait(): SynodError | undefined {
+    const { system, errors, clock } = this.#parts;
+    const context = this.#before;
+    if (!context || context.leader !== null || isRemoved(context)) return undefined;
+    const silent = isEmptyServer(context) ? silentFounders(context) : [];
+    if (silent.length > 0) return errors.waitsForFounders(this.#name, silent.map(nodeOf));
+    const voters = (Object.keys(context.configurations.at(-1)?.voters ?? {}) as Address[]).sort();
+    const since = clock.now() - askingMs(context);
+    const hasGranted = (voter: Address) => (this.#grantedAt.get(voter) ?? since) > since;
+    const missing = voters.filter((voter) => voter !== context.self && !hasGranted(voter));
+    if (missing.length === 0) return undefined;
+    return errors.waitsForMajority(this.#name, system.node, voters.map(nodeOf), missing.map(nodeOf));
+  }
+
+  /** The same, once the wait has outlasted an ordinary election. */
+  get longWait(): SynodError | undefined {
+    const now = this.#parts.clock.now();
+    const isLong = this.#before && now - (this.#leaderlessSince ?? now) >= askingMs(this.#before);
+    return isLong && !this.hasEnded ? this.wait : undefined;
+  }
+
   #see(context: RaftContext): void {
     const { leader, group, unapplied, configurations, shown } = context;
     if (context.recovery && leader === context.self && !awaitsPeers(context)) this.#warnOfMissingPeers(context);
@@ -97,6 +121,8 @@ export class ReplicaMonitor {
     const now = this.#parts.clock.now();
     this.#leaderlessSince = leader === null ? (this.#leaderlessSince ?? now) : undefined;
     if (leader !== null) this.#hasLoggedWait = false;
+    else if (context.votesGranted !== before?.votesGranted)
+      for (const voter of context.votesGranted) this.#grantedAt.set(voter, now);
     const leaderlessMs = now - (this.#leaderlessSince ?? now);
     const hadProblem = this.#problem !== undefined;
     this.#problem = this.#problemOf(context, leaderlessMs);
@@ -135,15 +161,14 @@ export class ReplicaMonitor {
     const { configurations } = context;
     const { system, errors, peers } = this.#parts;
     const voters = (Object.keys(configurations.at(-1)?.voters ?? {}) as Address[]).map(nodeOf);
-    const silent = isEmptyServer(context) ? silentFounders(context).map(nodeOf) : [];
+    const { wait } = this;
     if (voters.length === 0) this.#warn(errors.notAdded(this.#name, system.node));
-    else if (silent.length > 0) this.#warn(errors.waitsForFounders(this.#name, silent));
+    else if (wait && isEmptyServer(context) && silentFounders(context).length > 0) this.#warn(wait);
     else if (peers && voters.some((node) => node !== system.node && !peers.includes(node)))
       this.#warn(errors.peersIgnored(this.#name, voters));
-    else if (!this.#hasLoggedWait && !isRemoved(context)) {
-      const { code, message } = errors.waitsForMajority(this.#name, system.node, voters.toSorted());
+    else if (wait && !this.#hasLoggedWait) {
       this.#hasLoggedWait = true;
-      this.#internals.host.warn(code, message);
+      this.#internals.host.warn(wait.code, wait.message);
     }
   }
 

@@ -19,6 +19,7 @@ import { type CheckDeps, checkedMemberChanges, checkRemainingVoters, commitEntry
 import { type ClientOptions, type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
 import { type RaftActor, watchLeader } from './detector.ts';
 import { createErrors, type RequestErrors } from './errors.ts';
+import { witnessOf } from './founding/witness.ts';
 import { lagOf } from './lag.ts';
 import { type MemberChange, type Members, trackMembers } from './members.ts';
 import { ReplicaMonitor } from './monitor.ts';
@@ -77,12 +78,14 @@ export async function startReplica<State, Command, Response>(
   if (join && options.join !== true)
     logOf(system)?.warn('OPTION_INVALID', 'The option join is no boolean, and counts as true; pass true or false.');
   const input = { writesInParallel: true, gathersUnderLoad: true, ...options.raft, peers, join, safeguards };
+  const witness = await witnessOf(system);
   // An empty group would hide the node's other data.
   if (!safeguards.hasOtherData)
     await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });
   const differsAt = await options.checkStored?.();
   if (differsAt) input.safeguards = { ...safeguards, differsAt };
   const actor = await system.spawn(name, raft(stateMachine), { ...spawn, input });
+  witness.follow(system, actor);
   noteRecovery(system, actor);
   return new Replica(stateMachine, options, actor);
 }
@@ -118,7 +121,12 @@ export class Replica<State, Command, Response> {
     options: ReplicaOptions & StartRules<State>,
     actor: RaftActor,
   ) {
-    const { system, clock = clockOf(system), errors = createErrors() } = options;
+    const { system, clock = clockOf(system), errors: general = createErrors() } = options;
+    const errors: RequestErrors = {
+      ...general,
+      noLeader: (timeoutMs, cause) => general.noLeader(timeoutMs, cause, this.wait),
+      timedOut: (timeoutMs, definite, cause) => general.timedOut(timeoutMs, definite, cause, this.wait),
+    };
     this.node = system.node;
     this.actor = actor;
     this.#clock = clock;
@@ -159,7 +167,7 @@ export class Replica<State, Command, Response> {
       share(),
     );
     const known = () => this.context.leader;
-    this.#client = new RaftGroupClient(stateMachine, options, {
+    this.#client = new RaftGroupClient(stateMachine, { ...options, errors }, {
       self: actor.address,
       known,
       elected$,
@@ -187,6 +195,11 @@ export class Replica<State, Command, Response> {
   /** The error of all requests while this replica must not serve, or cannot without an operator. */
   get problem(): SynodError | undefined {
     return this.#monitor.problem;
+  }
+
+  /** Names the nodes for which this replica waits while it has no leader. */
+  get wait(): SynodError | undefined {
+    return this.#monitor.wait;
   }
 
   /** Executes `command` and returns its answer. See `RaftGroupClient.execute`. */
@@ -239,7 +252,7 @@ export class Replica<State, Command, Response> {
   }
 
   status(): ReplicaStatus {
-    const { problem } = this;
+    const problem = this.problem ?? this.#monitor.longWait;
     const status = replicaStatusOf(this.actor.getSnapshot(), {
       node: this.node,
       members: this.members$.value,

@@ -11,7 +11,6 @@ import { DEFAULT_TIMEOUT_MS, millisecondsOf } from './client.ts';
 import { type CommandOutcome, MAX_PAYLOAD_BYTES } from './commands/applier.ts';
 import { copyOf } from './commands/copy.ts';
 import { SchemaChecker } from './commands/schema.ts';
-import type { RaftActor } from './detector.ts';
 import { DifferenceWatch } from './differences.ts';
 import type { MemberChange, Members } from './members.ts';
 import { REBUILD_TIMEOUT_MS, rebuildReplica } from './rebuild.ts';
@@ -123,13 +122,13 @@ export async function replicate<State, Command, Answer>(
 }
 
 /**
- * Does the work of `replicate`, and returns the Raft actor too. `isUsers`: the state machine is not Synod's own, so its
+ * Does the work of `replicate`, and returns the replica too. `isUsers`: the state machine is not Synod's own, so its
  * schema may change commands, and its replicas are compared.
  */
 export async function startReplicated<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer> & { readonly recovery?: RecoveryRules<State> },
   isUsers = false,
-): Promise<{ replicated: ReplicatedStateMachine<State, Command, Answer>; actor: RaftActor }> {
+): Promise<{ replicated: ReplicatedStateMachine<State, Command, Answer>; replica: Replica<State, Command, CommandOutcome<Answer>> }> {
   const { stateMachine, name = 'replicated', ...rest } = options;
   const checker = new SchemaChecker(stateMachine);
   const machine = isUsers
@@ -153,7 +152,7 @@ export async function startReplicated<State, Command, Answer>(
   });
   const differences = isUsers ? new DifferenceWatch(options, machine, replica, checker) : undefined;
   const replicated = new ReplicatedStateMachine(options, { machine, checker, replica, differences, past });
-  return { replicated, actor: replica.actor };
+  return { replicated, replica };
 }
 
 interface ReplicatedParts<State, Command, Answer> {

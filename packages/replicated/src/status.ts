@@ -25,7 +25,7 @@ export interface ReplicaStatus {
   readonly disk: StorageCondition;
   /** Set while this node has a leader, and gets the data: it is new, has a new disk, or needs another state. */
   readonly isCatchingUp?: true;
-  /** Set while this node serves no requests until an operator acts: the error that they get. */
+  /** Set while this node serves no requests, because it waits for the nodes that it names, or for an operator. */
   readonly problem?: { readonly code: string; readonly message: string };
   /** Only for `replicate`: the last comparison of the voters' states. */
   readonly comparison?: Omit<ReplicaComparison, 'shard'>;

@@ -55,7 +55,8 @@ export const groupExtension = () =>
       entry: ['askUnknownPeers', 'watchRival'],
       on: {
         PreVote: refusal,
-        AskProfile: { actions: 'showProfile' },
+        AskProfile: [{ guard: 'asksForGroups', actions: 'passQuestion' }, { actions: 'showProfile' }],
+        'disk.vouched': { actions: 'noteVouching' },
         Profile: [
           {
             guard: 'showsRival',
@@ -190,6 +191,7 @@ const groupGuards = {
       !waitsToFound(server) &&
       mustYield({ ...server, ...profileChange(server, answer) }),
   ),
+  asksForGroups: guard('AskProfile', (_, question) => question.asksForGroups === true),
   isRecovering: guard(isRecovering),
   awaitsPeers: guard((server, event) => awaitsPeers(server) && !seesHigherTerm(server, event)),
 };
@@ -215,6 +217,11 @@ const groupActions = {
     ...joinedRecovery(server, question),
     reply: { ...profileMessage(server, question.from), ...(server.group && { asksBack: true }) },
   })),
+  /** Only the embedder knows the other groups of this node. */
+  passQuestion: act('AskProfile', (_, { from }) => ({ emit: { type: 'groupsAsked', from } })),
+  noteVouching: act('disk.vouched', ({ group }, { isVouchedFor }) =>
+    group ? { change: { group: { ...group, isVouchedFor } } } : {},
+  ),
   /** A voter refuses a candidate whose present profile it lacks, and a successor has no pre-vote to show it. */
   announceProfile: act((server) => ({
     send: server.group ? server.peers.map((to) => ({ to, message: profileMessage(server, to) })) : [],

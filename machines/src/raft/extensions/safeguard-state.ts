@@ -35,6 +35,8 @@ export interface GroupState extends Required<Omit<Safeguards, 'differsAt'>> {
   readonly profiles: Readonly<Record<Address, ServerProfile>>;
   /** The fingerprint of the schema of its commands, if it has one. */
   readonly schema?: string;
+  /** Whether its node has not taken part in this group with an earlier disk. The embedder says so (`disk.vouched`). */
+  readonly isVouchedFor?: boolean;
 }
 
 export interface GroupExtensionState {

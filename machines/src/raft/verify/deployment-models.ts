@@ -111,7 +111,7 @@ const oneElection = (candidates: readonly Address[], term = 1) =>
     maxInFlight: 5,
   }) as const satisfies Partial<CheckConfiguration>;
 
-const safeguarded = (count: number, settings = {}) =>
+export const safeguarded = (count: number, settings = {}) =>
   initialServers(count, { preVote: false, maxEntries: 4, ...settings }).map((member) =>
     withInput(member, { safeguards: {} }),
   );

@@ -27,7 +27,7 @@ import { featureMutant } from './feature-mutants.ts';
 
 // Mistakes that show after an operator's mistake, or while servers run different code.
 
-const mutant = (
+export const mutant = (
   name: string,
   mistake: string,
   model: string,

@@ -22,7 +22,7 @@ export const CHANGED_CODE = 'changed code';
 
 export const OTHER_DISK = { id: 7, starts: 1, nonce: 7 };
 
-const always = (name: string, about: string, holds: (servers: readonly Server[]) => boolean): Property => ({
+export const always = (name: string, about: string, holds: (servers: readonly Server[]) => boolean): Property => ({
   ...{ name, about, source: '§2: servers execute the same commands in the same order', kind: 'always' },
   holds: (nodes: readonly NodeView[]) => holds(runningServers(nodes)),
 });

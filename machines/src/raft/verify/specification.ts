@@ -11,6 +11,8 @@ import { diskMutants } from './disk-mutants.ts';
 import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
+import { foundingModels } from './founding-models.ts';
+import { foundingMutants } from './founding-mutants.ts';
 import { lesson } from './lesson.ts';
 import { linkMutants } from './link-mutants.ts';
 import { figure2Model, raftModels } from './model.ts';
@@ -35,7 +37,7 @@ export const specification = defineSpecification({
   },
   // No time passes in a model. The simulations check what depends on it.
   accept: ['time'],
-  models: [...raftModels, ...featureModels, ...diskModels, ...deploymentModels, figure2Model],
+  models: [...raftModels, ...featureModels, ...diskModels, ...deploymentModels, ...foundingModels, figure2Model],
   simulations: [...raftSimulations, swarm],
   lesson,
   mutants: [
@@ -45,6 +47,7 @@ export const specification = defineSpecification({
     ...diskMutants,
     ...linkMutants,
     ...deploymentMutants,
+    ...foundingMutants,
   ],
   cases: { server: serverCases, figure2: figure2Cases },
   charts: { progress: progressMachine },

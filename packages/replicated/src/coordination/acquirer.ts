@@ -168,7 +168,7 @@ export class LeaseAcquirer {
     const unanswered = (failure?: SynodError) => {
       if (clock.now() < warnsAt || signal.aborted) return;
       warnsAt = Number.POSITIVE_INFINITY;
-      warn(waitingWarning(name, failure));
+      warn(waitingWarning(name, failure, this.#parts.obstacle?.()));
     };
     const failed = (error: unknown): undefined => {
       ignoreRetryable(error);

@@ -86,9 +86,9 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const { name = 'coordination', leaseMs: _lease, clockDriftBound: _bound, ...rest } = options;
   const { system, clock = clockOf(system) } = rest;
   const { node } = system;
-  const { replicated: log, actor: raft } = await startReplicated({ ...rest, name, ...leaseTableGroup });
+  const { replicated: log, replica } = await startReplicated({ ...rest, name, ...leaseTableGroup });
   const expiry = new LeaseExpiry({ log, clock, leaseMs });
-  const isRemoved$ = raft.snapshots$.pipe(
+  const isRemoved$ = replica.actor.snapshots$.pipe(
     map(({ context }) => isRemoved(context)),
     distinctUntilChanged(),
     shareReplay({ bufferSize: 1, refCount: true }),
@@ -107,6 +107,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
     warn,
     seenAt: expiry.seenAt,
     isRemoved$,
+    obstacle: () => replica.problem ?? replica.wait,
   };
   const coordinator = new LeaseCoordinator(parts);
   const singletonCoordinator = new LeaseCoordinator({ ...parts, ...singletonLease });

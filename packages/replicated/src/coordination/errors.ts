@@ -50,11 +50,11 @@ export const resultDroppedWarning = (key: string, isDone: boolean) =>
   );
 
 /** `failure`: the error of the last request, or undefined if its lease had expired on arrival. */
-export const waitingWarning = (key: string, failure: SynodError | undefined) =>
+export const waitingWarning = (key: string, failure: SynodError | undefined, obstacle?: SynodError) =>
   new SynodError(
     'COORDINATION_WAITING',
     failure
-      ? `The ${subjectOf(key)} waits for a majority (${failure.code}); check that a majority of the nodes is running and has disk space, that this node is a member, and that leaseMs is long enough for a commit.`
+      ? `The ${subjectOf(key)} waits for a majority (${failure.code})${obstacle ? `. ${obstacle.message}` : '; check that a majority of the nodes is running and has disk space, that this node is a member, and that leaseMs is long enough for a commit.'}`
       : `The ${subjectOf(key)} waits, because its leases expire before they arrive; raise leaseMs.`,
   );
 
@@ -63,11 +63,11 @@ export const releasedReason = (name: string) =>
   new SynodError('LEASE_RELEASED', `"${brief(name)}" was released; do what needs it before its release.`);
 
 /** `holder`: the node that holds the lock, as far as known. */
-export const lockTimeoutError = (name: string, timeoutMs: number, holder: string | undefined) =>
+export const lockTimeoutError = (name: string, timeoutMs: number, holder: string | undefined, obstacle?: SynodError) =>
   new SynodError(
     'LOCK_TIMEOUT',
     holder === undefined
-      ? `No answer about the lock "${brief(name)}" within ${timeoutMs} ms; check that a majority of the nodes is running and has disk space, that this node is a member, and that its log reports no problem. Then try again.`
+      ? `No answer about the lock "${brief(name)}" within ${timeoutMs} ms${obstacle ? `. ${obstacle.message}` : '; check that a majority of the nodes is running and has disk space, that this node is a member, and that its log reports no problem. Then try again.'}`
       : `${holder} still holds the lock "${brief(name)}" after ${timeoutMs} ms; try again, or allow more time with timeoutMs.`,
     { details: { name, timeoutMs, ...(holder !== undefined && { holder }) } },
   );

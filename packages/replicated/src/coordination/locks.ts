@@ -27,7 +27,7 @@ export interface Lock extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-interface LockParts extends Pick<CoordinationDeps, 'clock' | 'node' | 'isRemoved$'> {
+interface LockParts extends Pick<CoordinationDeps, 'clock' | 'node' | 'isRemoved$' | 'obstacle'> {
   readonly acquirer: LeaseAcquirer;
   /** Aborted when the node stops. */
   readonly stop: AbortSignal;
@@ -46,7 +46,7 @@ export async function acquireLock(
   const { timeoutMs } = options;
   const key = `lock/${name}`;
   const late = new AbortController();
-  const giveUp = (afterMs: number) => late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key)));
+  const giveUp = (afterMs: number) => late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key), parts.obstacle?.()));
   const [waitMs, onHeld] = timeoutMs === 0 ? [ANSWER_MS, () => giveUp(0)] : [timeoutMs];
   const timer = clock.setTimer(() => giveUp(waitMs), waitMs);
   const removal = isRemoved$?.subscribe((isRemoved) => isRemoved && late.abort(notMemberError(node)));

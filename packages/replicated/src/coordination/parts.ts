@@ -38,6 +38,8 @@ export interface CoordinationDeps {
   readonly warn: (warning: SynodError) => void;
   /** When this node first saw a renewal of a lease, if that is known. */
   readonly seenAt?: (lease: LeaseRecord) => number | undefined;
+  /** Why the log has no leader or serves no requests, if that is known. */
+  readonly obstacle?: () => SynodError | undefined;
   /** Emits whether this node was removed from the cluster, then each change. */
   readonly isRemoved$?: Observable<boolean> | undefined;
 }

@@ -4,6 +4,7 @@
 import { SynodError } from '@synod/protocol';
 import type { Storage, System } from '@synod/runtime';
 import { internalsOf, isFromBackup, setFromBackup } from '@synod/runtime/internal/hosting';
+import { forgetCluster } from '../founding/record.ts';
 
 /** No actor can have this name. */
 const RECORD = '$recovery';
@@ -17,18 +18,23 @@ async function markGroups(storage: Storage): Promise<void> {
   const marks = [];
   for await (const [group] of storage.scan?.('currentTerm', '') ?? []) marks.push(markOf(group, true));
   if (marks.length > 0) await storage.write(RECORD, marks);
+  await forgetCluster(storage);
   await setFromBackup(storage, false);
 }
 
-async function isMarked(system: System, group: string): Promise<boolean> {
-  const { storage } = internalsOf(system).host;
-  const marked = marking.get(system) ?? markGroups(storage);
+/** Marks the stored groups, if the storage of `system` is a backup. */
+export async function markBackup(system: System): Promise<void> {
+  const marked = marking.get(system) ?? markGroups(internalsOf(system).host.storage);
   marking.set(system, marked);
   await marked.catch((error: unknown) => {
     marking.delete(system);
     throw error;
   });
-  return (await storage.recover(RECORD))?.[markOf(group, true).field] === true;
+}
+
+async function isMarked(system: System, group: string): Promise<boolean> {
+  await markBackup(system);
+  return (await internalsOf(system).host.storage.recover(RECORD))?.[markOf(group, true).field] === true;
 }
 
 /** Call when the data of `group` is no longer that of a backup. */

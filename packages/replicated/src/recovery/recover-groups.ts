@@ -3,6 +3,7 @@ import { isName } from '@synod/protocol/internal/define';
 import type { System } from '@synod/runtime';
 import { internalsOf, storeHalt } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
+import { forgetCluster } from '../founding/record.ts';
 import { checkStopped } from './found-group.ts';
 import { createOrder, type RecoveryOrder, writeOrders } from './orders.ts';
 import { checkAllShards, recoveryRefused, type StoredGroup, storedGroups } from './stored-groups.ts';
@@ -61,6 +62,7 @@ export async function recoverGroups(options: RecoverGroupsOptions): Promise<Reco
   if ((await confirm(plan)) !== true) throw recoveryRefused('The recovery was not confirmed.');
   const names = groups.map(({ name }) => name);
   for (const name of names) checkStopped(system, name);
+  await forgetCluster(storage);
   await writeOrders(storage, names, order);
   // A Raft actor that the app spawns itself reads no orders, and would start as a member of its former group.
   await Promise.all(names.map((name) => storeHalt(storage, name, HALT_REASON)));

@@ -1,0 +1,95 @@
+import { type Address, address, type CheckConfiguration, type NodeView } from '@synod/protocol';
+import type { Model } from '@synod/protocol/internal/verify';
+import { safeguarded } from './deployment-models.ts';
+import { always, OTHER_DISK, SECOND_SERVER, sometimes } from './deployment-properties.ts';
+import { FIRST_SERVER, runningServers } from './feature-models.ts';
+import { TIMING_FIELDS } from './model-clusters.ts';
+import { isLeader } from './properties.ts';
+
+// Models of a new group in a cluster whose nodes have met before, so that their disks vouch for its empty servers.
+
+const THIRD_SERVER = address('raft', 'n3');
+
+/**
+ * The disks of `servers` vouch for them before the first election, and no disk is lost before it. Heartbeats never fire.
+ * `mayStand` says whether an empty server may begin its only election; `isQuiet`: no message is in flight.
+ */
+const laterGroup = (
+  servers: readonly Address[],
+  mayStand: (actor: Address, hasNewDisk: boolean, isQuiet: boolean) => boolean,
+) =>
+  ({
+    network: { order: 'fifo' },
+    ignored: TIMING_FIELDS,
+    maxInFlight: 3,
+    requests: servers.map((to) => ({ to, event: { type: 'disk.vouched', isVouchedFor: true } })),
+    requestMayCome: (_, nodes, { inFlight }) => inFlight.length === 0 && !hasElection(nodes),
+    within: (nodes) => hasElection(nodes) || (runningServers(nodes).length === servers.length && !hasNewDisk(nodes)),
+    timerMayFire({ actor, id }, nodes, { inFlight }) {
+      const all = runningServers(nodes).map(({ context }) => context);
+      const isNew = all.some(({ self, currentTerm }) => self === actor && currentTerm === 0);
+      const areVouchedFor = hasElection(nodes) || all.every(({ group }) => group?.isVouchedFor !== undefined);
+      return id.includes('electionTimeout') && isNew && areVouchedFor && mayStand(actor, hasNewDisk(nodes), inFlight.length === 0);
+    },
+  }) as const satisfies Partial<CheckConfiguration>;
+
+const hasElection = (nodes: readonly NodeView[]): boolean =>
+  runningServers(nodes).some(({ context }) => context.currentTerm > 0);
+
+const hasNewDisk = (nodes: readonly NodeView[]): boolean =>
+  runningServers(nodes).some(({ context }) => context.identity?.id === OTHER_DISK.id);
+
+export const majorityFounds = sometimes(
+  'A Majority Founds A Later Group',
+  'In some run, two of three founders commit an entry.',
+  ({ context }) => context.commitIndex > 0,
+);
+
+export const noRivalIsFounded = always(
+  'No Rival Is Founded',
+  'The second server is not elected with an empty log once the first has committed an entry.',
+  (servers) =>
+    !servers.some((server) => server.actor === SECOND_SERVER && isLeader(server)) ||
+    !servers.some((server) => server.actor === FIRST_SERVER && isLeader(server) && server.context.commitIndex > 0),
+);
+
+export const noSecondVote = always(
+  'No Node Votes Twice',
+  'No term has two leaders, even if their common voter has lost its disk between its votes.',
+  (servers) => {
+    const terms = servers.filter(isLeader).map(({ context }) => context.currentTerm);
+    return new Set(terms).size === terms.length;
+  },
+);
+
+export const foundingModels: readonly Model[] = [
+  {
+    name: 'later-group',
+    about: 'Two servers open a new group while its third founder is dead. Their disks vouch for them.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: (count) => ({
+      ...laterGroup([SECOND_SERVER, THIRD_SERVER], (_actor, _hasNewDisk, isQuiet) => isQuiet),
+      members: safeguarded(count).slice(1),
+      properties: [majorityFounds],
+    }),
+    expected: [{ nodes: 3, distinct: 0, depth: 0 }],
+  },
+  {
+    name: 'wiped-founder',
+    about: 'One server founds a later group. At any time, a voter loses its disk, and then another server stands.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: (count) => ({
+      ...laterGroup([FIRST_SERVER, SECOND_SERVER, THIRD_SERVER], (actor, hasNewDisk, isQuiet) =>
+        hasNewDisk ? actor === SECOND_SERVER : actor === FIRST_SERVER && isQuiet,
+      ),
+      members: safeguarded(count).map((member) => ({
+        ...member,
+        stable: member.address !== THIRD_SERVER,
+        inputOnNewDisk: { ...member.input, recovered: { identity: OTHER_DISK } },
+      })),
+      faults: { lostDisks: 1 },
+      properties: [noRivalIsFounded, noSecondVote, majorityFounds],
+    }),
+    expected: [{ nodes: 3, distinct: 0, depth: 0 }],
+  },
+];
