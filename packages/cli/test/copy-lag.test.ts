@@ -100,6 +100,25 @@ it('refuses a node from the moment that it is cut off, and names another', async
   }
 });
 
+it('backs up a group that was opened while a node is dead, and names the nodes for which another waits', async () => {
+  const { nodes, first, home } = await startCluster();
+  const open = ({ node, system }: typeof first, name: string) =>
+    replicate({ system, name, peers: NODES.filter((peer) => peer !== node), stateMachine, ...patient });
+  await nodes[2]?.system.shutdown();
+  const [later] = await Promise.all(nodes.slice(0, 2).map((node) => open(node, 'later')));
+  await Promise.all([later?.execute('add'), first.write()]);
+  const to = join(home, 'with-later');
+  expect([await first.backUp(), await first.copy(to)]).toEqual([undefined, undefined]);
+  expect(await synod('recover', '--data', to, '--tokens-above', 'clock', '--yes')).toMatchObject({ code: 0 });
+  const system = await createSystem({ node: 'a', storage: createLmdbStorage({ directory: to, cluster: 'shop' }) });
+  onTestFinished(() => system.shutdown());
+  const restored = await replicate({ system, name: 'later', peers: [], stateMachine, ...patient });
+  expect(await restored.read((count) => count)).toBe(1);
+
+  await open(first, 'lonely');
+  expect(await first.backUp()).toContain('"lonely", because the node is behind its group, or cannot tell while it waits for b, c');
+});
+
 it('refuses a follower that hears its leader but lacks writes, and waits for one that catches up', async () => {
   const { nodes, faults, home } = await startCluster();
   const leader = nodes.find(({ counter }) => counter.status().role === 'leader') as (typeof nodes)[number];

@@ -58,7 +58,7 @@ export async function lagOf(replica: LagSource, isRunning: boolean): Promise<str
     const { state } = replica.status().disk;
     if (state !== 'ready') return because(`the node's disk ${state === 'full' ? 'is full' : 'has failed'}`);
     const awaited = replica.wait?.details?.nodes as readonly string[] | undefined;
-    if (awaited) return because(`the node has no leader, and waits for ${awaited.join(', ')}`);
-    return because('the node is behind its group, or cannot tell');
+    const waiting = awaited ? ` while it waits for ${awaited.join(', ')}` : '';
+    return because(`the node is behind its group, or cannot tell${waiting}`);
   }
 }

@@ -1,7 +1,7 @@
 import { type Address, address, type CheckConfiguration, type NodeView } from '@synod/protocol';
 import type { Model } from '@synod/protocol/internal/verify';
 import { safeguarded } from './deployment-models.ts';
-import { always, OTHER_DISK, SECOND_SERVER, sometimes } from './deployment-properties.ts';
+import { always, OTHER_DISK, SECOND_SERVER, type Server, sometimes } from './deployment-properties.ts';
 import { FIRST_SERVER, runningServers } from './feature-models.ts';
 import { TIMING_FIELDS } from './model-clusters.ts';
 import { isLeader } from './properties.ts';
@@ -10,8 +10,10 @@ import { isLeader } from './properties.ts';
 
 const THIRD_SERVER = address('raft', 'n3');
 
+const MAX_IN_FLIGHT = 4;
+
 /**
- * The disks of `servers` vouch for them before the first election, and no disk is lost before it. Heartbeats never fire.
+ * The disks of `servers` vouch for them before the first election. Heartbeats never fire.
  * `mayStand` says whether an empty server may begin its only election; `isQuiet`: no message is in flight.
  */
 const laterGroup = (
@@ -21,10 +23,8 @@ const laterGroup = (
   ({
     network: { order: 'fifo' },
     ignored: TIMING_FIELDS,
-    maxInFlight: 3,
     requests: servers.map((to) => ({ to, event: { type: 'disk.vouched', isVouchedFor: true } })),
     requestMayCome: (_, nodes, { inFlight }) => inFlight.length === 0 && !hasElection(nodes),
-    within: (nodes) => hasElection(nodes) || (runningServers(nodes).length === servers.length && !hasNewDisk(nodes)),
     timerMayFire({ actor, id }, nodes, { inFlight }) {
       const all = runningServers(nodes).map(({ context }) => context);
       const isNew = all.some(({ self, currentTerm }) => self === actor && currentTerm === 0);
@@ -47,7 +47,7 @@ export const majorityFounds = sometimes(
 
 export const noRivalIsFounded = always(
   'No Rival Is Founded',
-  'The second server is not elected with an empty log once the first has committed an entry.',
+  'The server that has missed the founding is not elected once the group has committed an entry.',
   (servers) =>
     !servers.some((server) => server.actor === SECOND_SERVER && isLeader(server)) ||
     !servers.some((server) => server.actor === FIRST_SERVER && isLeader(server) && server.context.commitIndex > 0),
@@ -72,11 +72,11 @@ export const foundingModels: readonly Model[] = [
       members: safeguarded(count).slice(1),
       properties: [majorityFounds],
     }),
-    expected: [{ nodes: 3, distinct: 0, depth: 0 }],
+    expected: [{ nodes: 3, distinct: 45, depth: 19 }],
   },
   {
     name: 'wiped-founder',
-    about: 'One server founds a later group. At any time, a voter loses its disk, and then another server stands.',
+    about: 'Two servers found a later group, which the third misses. One loses its disk at any time, and the third stands.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => ({
       ...laterGroup([FIRST_SERVER, SECOND_SERVER, THIRD_SERVER], (actor, hasNewDisk, isQuiet) =>
@@ -88,8 +88,17 @@ export const foundingModels: readonly Model[] = [
         inputOnNewDisk: { ...member.input, recovered: { identity: OTHER_DISK } },
       })),
       faults: { lostDisks: 1 },
+      within(nodes, network) {
+        const servers = runningServers(nodes);
+        const isCut = ({ from, to }: { from: Address; to: Address }) => from === FIRST_SERVER && to === SECOND_SERVER;
+        const moving = network.inFlight.filter((each) => !isCut(each));
+        if (!hasElection(nodes)) return servers.length === count && !hasNewDisk(nodes);
+        // The messages of the first server's campaign never reach the second.
+        const { currentTerm, votedFor } = (servers.find(({ actor }) => actor === SECOND_SERVER) as Server).context;
+        return (currentTerm === 0 || votedFor === SECOND_SERVER) && moving.length <= MAX_IN_FLIGHT;
+      },
       properties: [noRivalIsFounded, noSecondVote, majorityFounds],
     }),
-    expected: [{ nodes: 3, distinct: 0, depth: 0 }],
+    expected: [{ nodes: 3, distinct: 205_144, depth: 75 }],
   },
 ];

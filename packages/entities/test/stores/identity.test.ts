@@ -194,3 +194,23 @@ test('stores that were recovered on each node stop, and one goes on when the oth
   await nodes.clock.advance(5_000);
   expect([await nodes.read('b', 'last'), await nodes.read('a', 'refused')]).toEqual(['active', 'absent']);
 });
+
+test('a new kind starts while one of three nodes is dead', async () => {
+  const nodes = new VirtualNodes();
+  await nodes.start('abc', 'abc');
+  await nodes.create('a', 'x');
+  await nodes.kill('c');
+  await nodes.open('ab', 'invoice');
+  await nodes.create('b', 'y', 'invoice');
+  await nodes.start('c', 'abc');
+  await nodes.open('c', 'invoice');
+  expect(await nodes.settle(nodes.entities('c', 'invoice').get('y').getSnapshot())).toBeDefined();
+});
+
+test('the first kind waits for all nodes, and names the missing one', async () => {
+  const nodes = new VirtualNodes();
+  await nodes.start('ab', 'abc');
+  await expect(nodes.create('a', 'x')).rejects.toThrow('Start c,');
+  expect(await nodes.read('b', 'x')).toContain('Start c,');
+  expect(nodes.store('a').status().order?.problem?.message).toContain('Start c,');
+});

@@ -48,6 +48,8 @@ export interface Plan extends Settings {
   readonly farLinks: LinkQuality | undefined;
   readonly faults: readonly Fault[];
   readonly rounds: number;
+  /** The number of groups that the replicas open after the rounds, each while a minority is dead. */
+  readonly laterGroups: number;
   /** The size of the values that apps replicate. */
   readonly valueBytes: number;
   /** The number of members with new names that come and go during the run. */
@@ -109,6 +111,7 @@ export function drawPlan(seed: number): Plan {
     farLinks: random.chance(0.4) ? drawLinks(random) : undefined,
     faults: random.shuffle(FAULTS).filter((_, index) => index === 0 || random.chance(0.5)),
     rounds: random.integer(2, 4),
+    laterGroups: streamOf(seed, 'later groups').pick([0, 1, 2]),
     valueBytes: random.pick([20, 2_000, 100_000]),
     pods,
     namesPerPeriod: isLong && pods < 1_000 ? random.pick([1, 30]) : 1,

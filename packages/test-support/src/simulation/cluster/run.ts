@@ -2,6 +2,7 @@ import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
 import { MEMBERS_PERIODS } from './bounds.ts';
 import { Deployment } from './deployment.ts';
 import { checkMemory, checkTraffic } from './footprint.ts';
+import { openLaterGroup } from './later-groups.ts';
 import { Nemesis } from './nemesis.ts';
 import type { Plan } from './plan.ts';
 import { coordination } from './workloads/coordination.ts';
@@ -69,6 +70,11 @@ async function runRounds(deployment: Deployment): Promise<void> {
     await (deployment.phase === 'outage' ? nemesis.outage(duringOutage) : nemesis.storm());
     deployment.phase = 'calm';
     world.note('the faults have ended');
+    await check(plan.nodes);
+  }
+  // A split-brain strategy may stop the nodes that open the group.
+  for (let group = 1; group <= (plan.splitBrain || plan.replicas.length === 0 ? 0 : plan.laterGroups); group++) {
+    await openLaterGroup(deployment, `later${group}`);
     await check(plan.nodes);
   }
   // A restart frees what a node has leaked, so most pods come after the last fault.
