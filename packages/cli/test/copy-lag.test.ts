@@ -116,7 +116,9 @@ it('backs up a group that was opened while a node is dead, and names the nodes f
   expect(await restored.read((count) => count)).toBe(1);
 
   await open(first, 'lonely');
-  expect(await first.backUp()).toContain('"lonely", because the node is behind its group, or cannot tell while it waits for b, c');
+  expect(await first.backUp()).toContain(
+    '"lonely", because the node is behind its group, or cannot tell while it waits for b, c',
+  );
 });
 
 it('refuses a follower that hears its leader but lacks writes, and waits for one that catches up', async () => {

@@ -60,7 +60,8 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
         `${prefix}_TIMEOUT`,
         (definite
           ? `No response within ${timeoutMs} ms; ${nothing}, so you can try again.`
-          : `No response within ${timeoutMs} ms; the ${command} may still take effect, so ${check} before you try again.`) + (wait ? ` ${wait.message}` : ''),
+          : `No response within ${timeoutMs} ms; the ${command} may still take effect, so ${check} before you try again.`) +
+          (wait ? ` ${wait.message}` : ''),
         { definite, cause },
       ),
 

@@ -167,14 +167,18 @@ export class Replica<State, Command, Response> {
       share(),
     );
     const known = () => this.context.leader;
-    this.#client = new RaftGroupClient(stateMachine, { ...options, errors }, {
-      self: actor.address,
-      known,
-      elected$,
-      copy: () => this.context,
-      problem: () => this.problem,
-      differs: options.differs,
-    });
+    this.#client = new RaftGroupClient(
+      stateMachine,
+      { ...options, errors },
+      {
+        self: actor.address,
+        known,
+        elected$,
+        copy: () => this.context,
+        problem: () => this.problem,
+        differs: options.differs,
+      },
+    );
     this.errors = errors;
     this.#checks = { system, clock, errors, replica: this };
     this.#changeMembers = checkedMemberChanges({ ...this.#checks, client: this.#client });

@@ -128,7 +128,10 @@ export async function replicate<State, Command, Answer>(
 export async function startReplicated<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer> & { readonly recovery?: RecoveryRules<State> },
   isUsers = false,
-): Promise<{ replicated: ReplicatedStateMachine<State, Command, Answer>; replica: Replica<State, Command, CommandOutcome<Answer>> }> {
+): Promise<{
+  replicated: ReplicatedStateMachine<State, Command, Answer>;
+  replica: Replica<State, Command, CommandOutcome<Answer>>;
+}> {
   const { stateMachine, name = 'replicated', ...rest } = options;
   const checker = new SchemaChecker(stateMachine);
   const machine = isUsers

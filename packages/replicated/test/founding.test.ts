@@ -29,7 +29,12 @@ class Site extends VirtualTime {
   optionsOf = (node: string) => ({ system: this.memory.system(node), peers: [...this.#all.replace(node, '')] });
 
   /** The new count, or the message of the error. */
-  count = (node: string, name: string) => this.settle(this.group(node, name).execute(null).catch(({ message }) => message));
+  count = (node: string, name: string) =>
+    this.settle(
+      this.group(node, name)
+        .execute(null)
+        .catch(({ message }) => message),
+    );
 
   async boot(nodes: string, options: Partial<SystemOptions> = {}): Promise<void> {
     const log: SystemOptions['log'] = ({ code, text }) => void this.log.push(`${code} ${text}`);

@@ -1,4 +1,4 @@
-import { type Address, address, type CheckConfiguration, type NodeView } from '@synod/protocol';
+import { type Address, address, type CheckConfiguration, type NetworkView, type NodeView } from '@synod/protocol';
 import type { Model } from '@synod/protocol/internal/verify';
 import { safeguarded } from './deployment-models.ts';
 import { always, OTHER_DISK, SECOND_SERVER, type Server, sometimes } from './deployment-properties.ts';
@@ -10,15 +10,13 @@ import { isLeader } from './properties.ts';
 
 const THIRD_SERVER = address('raft', 'n3');
 
-const MAX_IN_FLIGHT = 4;
-
 /**
  * The disks of `servers` vouch for them before the first election. Heartbeats never fire.
- * `mayStand` says whether an empty server may begin its only election; `isQuiet`: no message is in flight.
+ * `mayStand` says whether an empty server may begin its only election while the messages `moving` are in flight.
  */
 const laterGroup = (
   servers: readonly Address[],
-  mayStand: (actor: Address, hasNewDisk: boolean, isQuiet: boolean) => boolean,
+  mayStand: (actor: Address, hasNewDisk: boolean, moving: NetworkView['inFlight']) => boolean,
 ) =>
   ({
     network: { order: 'fifo' },
@@ -29,7 +27,7 @@ const laterGroup = (
       const all = runningServers(nodes).map(({ context }) => context);
       const isNew = all.some(({ self, currentTerm }) => self === actor && currentTerm === 0);
       const areVouchedFor = hasElection(nodes) || all.every(({ group }) => group?.isVouchedFor !== undefined);
-      return id.includes('electionTimeout') && isNew && areVouchedFor && mayStand(actor, hasNewDisk(nodes), inFlight.length === 0);
+      return id.includes('electionTimeout') && isNew && areVouchedFor && mayStand(actor, hasNewDisk(nodes), inFlight);
     },
   }) as const satisfies Partial<CheckConfiguration>;
 
@@ -68,7 +66,7 @@ export const foundingModels: readonly Model[] = [
     about: 'Two servers open a new group while its third founder is dead. Their disks vouch for them.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => ({
-      ...laterGroup([SECOND_SERVER, THIRD_SERVER], (_actor, _hasNewDisk, isQuiet) => isQuiet),
+      ...laterGroup([SECOND_SERVER, THIRD_SERVER], (_actor, _hasNewDisk, moving) => moving.length === 0),
       members: safeguarded(count).slice(1),
       properties: [majorityFounds],
     }),
@@ -76,11 +74,14 @@ export const foundingModels: readonly Model[] = [
   },
   {
     name: 'wiped-founder',
-    about: 'Two servers found a later group, which the third misses. One loses its disk at any time, and the third stands.',
+    about:
+      'Two servers found a later group, which the third misses. One loses its disk at any time, and the third stands.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => ({
-      ...laterGroup([FIRST_SERVER, SECOND_SERVER, THIRD_SERVER], (actor, hasNewDisk, isQuiet) =>
-        hasNewDisk ? actor === SECOND_SERVER : actor === FIRST_SERVER && isQuiet,
+      ...laterGroup([FIRST_SERVER, SECOND_SERVER, THIRD_SERVER], (actor, hasNewDisk, moving) =>
+        hasNewDisk
+          ? actor === SECOND_SERVER && moving.every(({ from, to }) => [from, to].includes(FIRST_SERVER))
+          : actor === FIRST_SERVER && moving.length === 0,
       ),
       members: safeguarded(count).map((member) => ({
         ...member,
@@ -88,17 +89,23 @@ export const foundingModels: readonly Model[] = [
         inputOnNewDisk: { ...member.input, recovered: { identity: OTHER_DISK } },
       })),
       faults: { lostDisks: 1 },
-      within(nodes, network) {
+      within(nodes, { inFlight }) {
         const servers = runningServers(nodes);
-        const isCut = ({ from, to }: { from: Address; to: Address }) => from === FIRST_SERVER && to === SECOND_SERVER;
-        const moving = network.inFlight.filter((each) => !isCut(each));
         if (!hasElection(nodes)) return servers.length === count && !hasNewDisk(nodes);
-        // The messages of the first server's campaign never reach the second.
-        const { currentTerm, votedFor } = (servers.find(({ actor }) => actor === SECOND_SERVER) as Server).context;
-        return (currentTerm === 0 || votedFor === SECOND_SERVER) && moving.length <= MAX_IN_FLIGHT;
+        const { context } = servers.find(({ actor }) => actor === SECOND_SERVER) as Server;
+        // From the first election on, the first two servers get none of each other's messages.
+        const hasHeard = context.currentTerm > 0 && context.votedFor !== SECOND_SERVER;
+        const isHeard = inFlight.some(
+          ({ from, message }) => from === FIRST_SERVER && message.type === 'RequestVoteReply',
+        );
+        // A run ends with the second election, or when the new disk has entries.
+        const isFilled = servers.some(
+          ({ context: { identity, log } }) => identity?.id === OTHER_DISK.id && log.length > 0,
+        );
+        return !hasHeard && !isHeard && context.leader === null && !isFilled;
       },
       properties: [noRivalIsFounded, noSecondVote, majorityFounds],
     }),
-    expected: [{ nodes: 3, distinct: 205_144, depth: 75 }],
+    expected: [{ nodes: 3, distinct: 26_561, depth: 55 }],
   },
 ];

@@ -27,7 +27,11 @@ export const foundingMutants: readonly Mutant[] = [
     'An empty server votes as soon as a candidate asks, so a node that has lost its disk votes twice in a term.',
     'wiped-founder',
     noSecondVote,
-    { isStranger: guard(
- ['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot', 'Notice'], (server, request) => !(isEmptyServer(server) && request.type === 'RequestVote') && isStranger(server, request)) },
+    {
+      isStranger: guard(
+        ['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot', 'Notice'],
+        (server, request) => !(isEmptyServer(server) && request.type === 'RequestVote') && isStranger(server, request),
+      ),
+    },
   ),
 ];

@@ -1,6 +1,7 @@
 import type { SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import type { Subscription } from 'rxjs';
+import type { EntityTable } from '../contract/store.ts';
 import type { EntityOperation, EntityResult, RetryResult, StoredSnapshots } from '../requests/requests.ts';
 import { isFromInbox } from '../row/app-messages.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -10,6 +11,7 @@ import {
   entityLabel,
   entityTimeoutError,
   withDefinite,
+  withWait,
 } from '../shared/errors.ts';
 import { type Caller, CallQueue, type SendBatch } from './call-queue.ts';
 import { CallList, type Condition, PendingCall } from './pending-call.ts';
@@ -25,6 +27,7 @@ const kindOf = ({ type, sender, isServed }: EntityOperation): CallKind =>
 export class EntityCalls implements Caller {
   readonly settings: EntitySettings;
   readonly send: SendBatch;
+  readonly #table: Pick<EntityTable, 'describeWait'>;
   /** Each kind has its own limit and its own queues, so that none can starve the others. */
   readonly #pending = {
     requests: new CallList(),
@@ -40,7 +43,8 @@ export class EntityCalls implements Caller {
   #isClosed = false;
   #onRefused: (() => void) | undefined;
 
-  constructor(settings: EntitySettings, send: SendBatch) {
+  constructor(settings: EntitySettings, send: SendBatch, table: Pick<EntityTable, 'describeWait'>) {
+    this.#table = table;
     this.settings = settings;
     this.send = send;
   }
@@ -125,7 +129,7 @@ export class EntityCalls implements Caller {
   }
 
   #timeOut(call: PendingCall): void {
-    const why = call.reason ?? `no answer in ${call.timeoutMs} ms.`;
+    const why = withWait(call.reason ?? `no answer in ${call.timeoutMs} ms.`, this.#table);
     this.settle(call, { error: entityTimeoutError(entityLabel(this.settings.name, call.id), why, true) });
   }
 

@@ -264,6 +264,8 @@ export interface EntityTable {
    * Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`; no limit if the store `isExclusive`.
    */
   readonly timeoutMs?: number;
+  /** Says what the store waits for at present, if it knows. The errors of timeouts end with these sentences. */
+  readonly describeWait?: () => string | undefined;
   /**
    * Whether `list` and `search` order ids by their bytes in UTF-8.
    * Otherwise, a list by a state that a migration has renamed reads all rows.

@@ -143,7 +143,7 @@ async function startInstance(
   // If that fails, as on a full disk, the next start repeats it.
   if (settings.isHost) await recordMigrations(server).catch(() => {});
   if (settings.isHost) cleanUps.push(registerHost(settings, ownership));
-  const calls = new EntityCalls(settings, send);
+  const calls = new EntityCalls(settings, send, opened);
   const status = () => statusOf(server, calls, ownership);
   const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => peers.get(name)?.table !== table });
   const changes = new ChangeFeed(settings, server, ownership);

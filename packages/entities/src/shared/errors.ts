@@ -54,6 +54,12 @@ export const entityUnreadableError = (label: string, cause: unknown) =>
     { cause },
   );
 
+/** Adds to the reason of a timeout what the store waits for. */
+export function withWait(why: string, table: { readonly describeWait?: () => string | undefined }): string {
+  const wait = table.describeWait?.();
+  return wait && !why.includes(wait) ? `${why} ${wait}` : why;
+}
+
 export const entityTimeoutError = (label: string, why: string, definite: boolean) =>
   new SynodError('ENTITY_TIMEOUT', `The request to the entity ${label} timed out: ${why}`, { definite });
 

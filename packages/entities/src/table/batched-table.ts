@@ -13,7 +13,7 @@ import {
 } from '../contract/store.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { usableSqlRuns } from '../settings/sql-actors.ts';
-import { storeUnavailableError } from '../shared/errors.ts';
+import { storeUnavailableError, withWait } from '../shared/errors.ts';
 import { Batcher } from './batcher.ts';
 import { isFullError } from './full-disk.ts';
 
@@ -174,7 +174,8 @@ export class BatchedTable {
       const isCommit = lane.startsWith('commit');
       const hanging = this.#hanging.get(lane);
       if (hanging && hanging.count >= MAX_HANGING) {
-        if (this.#clock.now() < hanging.nextAt) return fail(`${MAX_HANGING} calls have no answer.`);
+        if (this.#clock.now() < hanging.nextAt)
+          return fail(withWait(`${MAX_HANGING} calls have no answer.`, this.#table));
         hanging.nextAt = this.#clock.now() + this.#callMs;
       }
       const begunAt = this.#clock.now();
@@ -184,7 +185,7 @@ export class BatchedTable {
         if (leftMs >= 1) return;
         const { count = 0, nextAt = 0 } = this.#hanging.get(lane) ?? {};
         this.#hanging.set(lane, { count: count + 1, nextAt });
-        fail(`no answer within ${this.#callMs} ms.`);
+        fail(withWait(`no answer within ${this.#callMs} ms.`, this.#table));
       };
       let timer = Number.isFinite(this.#callMs) ? this.#clock.setTimer(timeOut, this.#callMs) : undefined;
       const run = async () => {

@@ -212,5 +212,7 @@ test('the first kind waits for all nodes, and names the missing one', async () =
   await nodes.start('ab', 'abc');
   await expect(nodes.create('a', 'x')).rejects.toThrow('Start c,');
   expect(await nodes.read('b', 'x')).toContain('Start c,');
+  const hurried = nodes.entities('a').get('x').getOrCreate(undefined, { timeoutMs: 100 });
+  await expect(nodes.settle(hurried)).rejects.toThrow('Start c,');
   expect(nodes.store('a').status().order?.problem?.message).toContain('Start c,');
 });

@@ -46,7 +46,8 @@ export async function acquireLock(
   const { timeoutMs } = options;
   const key = `lock/${name}`;
   const late = new AbortController();
-  const giveUp = (afterMs: number) => late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key), parts.obstacle?.()));
+  const giveUp = (afterMs: number) =>
+    late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key), parts.obstacle?.()));
   const [waitMs, onHeld] = timeoutMs === 0 ? [ANSWER_MS, () => giveUp(0)] : [timeoutMs];
   const timer = clock.setTimer(() => giveUp(waitMs), waitMs);
   const removal = isRemoved$?.subscribe((isRemoved) => isRemoved && late.abort(notMemberError(node)));

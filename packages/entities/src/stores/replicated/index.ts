@@ -205,6 +205,7 @@ function tableOn({ system, name, replica, tables, feed, writer }: OpenGroup, sha
   const pauseEnded = pauseWaiter(internalsOf(system).host.clock, pausable);
   const table: Omit<EntityTable, 'close'> = {
     shards,
+    describeWait: () => replica.wait?.message,
     ...rowQueries(
       system,
       shards,

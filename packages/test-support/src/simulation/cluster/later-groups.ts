@@ -18,7 +18,8 @@ export async function openLaterGroup(deployment: Deployment, name: string): Prom
   const handles = new WeakMap<Incarnation, Replicated<number, null, number>>();
   const positions = new Set<number>();
 
-  const stop = (nodes: readonly string[]) => Promise.all(nodes.map((node) => deployment.stop(node, random.pick(STOPS))));
+  const stop = (nodes: readonly string[]) =>
+    Promise.all(nodes.map((node) => deployment.stop(node, random.pick(STOPS))));
   const start = (nodes: readonly string[]) => Promise.all(nodes.map((node) => deployment.start(node)));
   const open = (nodes: readonly string[]) => {
     for (const node of nodes) {
