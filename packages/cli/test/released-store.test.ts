@@ -3,6 +3,8 @@
 
 import { join } from 'node:path';
 import { createKvClient, type KvClient } from '@synod/kv/client';
+import { replicate } from '@synod/replicated';
+import { createLmdbStorage, createMemoryNetwork, createSystem } from '@synod/runtime';
 import {
   emptyDirectory,
   LONG_TIMEOUT_ARGS,
@@ -13,7 +15,7 @@ import {
 } from '@synod/test-support/command/synod';
 import { OLD_RELEASES, type OldRelease, oldBuild } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 
 const BACKUP = 'backup.jsonl';
 
@@ -83,6 +85,20 @@ describe.each(OLD_RELEASES)('a key-value store of $version', (release) => {
   it.each([1, 3])('starts on its data directory, with %i shards', async (shards) => {
     const { directory, notes } = await storeOf(release, shards);
     await expectToServe(directory, notes);
+  });
+
+  it('counts as a founded cluster, so two of its three nodes found a new group', async () => {
+    const { directory } = await storeOf(release, 1);
+    const network = createMemoryNetwork();
+    const stateMachine = { initial: 0, apply: (count: number): [number, number] => [count + 1, count + 1] };
+    const open = async (node: string, other: string) => {
+      const storage = createLmdbStorage({ directory: join(directory, 'kv', node), cluster: 'kv' });
+      const system = await createSystem({ node, storage, transport: network.transport(), log: false });
+      onTestFinished(() => system.shutdown());
+      return replicate({ system, peers: [other, 'n3'], stateMachine, timeoutMs: 20_000 });
+    };
+    const [counter] = await Promise.all([open('n1', 'n2'), open('n2', 'n1')]);
+    expect(await counter.execute(null)).toBe(1);
   });
 
   it('starts on the directory of a node that synod init has founded', async () => {

@@ -19,7 +19,7 @@ import { type CheckDeps, checkedMemberChanges, checkRemainingVoters, commitEntry
 import { type ClientOptions, type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
 import { type RaftActor, watchLeader } from './detector.ts';
 import { createErrors, type RequestErrors } from './errors.ts';
-import { witnessOf } from './founding/witness.ts';
+import { voucherOf } from './founding/voucher.ts';
 import { lagOf } from './lag.ts';
 import { type MemberChange, type Members, trackMembers } from './members.ts';
 import { ReplicaMonitor } from './monitor.ts';
@@ -78,14 +78,14 @@ export async function startReplica<State, Command, Response>(
   if (join && options.join !== true)
     logOf(system)?.warn('OPTION_INVALID', 'The option join is no boolean, and counts as true; pass true or false.');
   const input = { writesInParallel: true, gathersUnderLoad: true, ...options.raft, peers, join, safeguards };
-  const witness = await witnessOf(system);
+  const voucher = await voucherOf(system);
   // An empty group would hide the node's other data.
   if (!safeguards.hasOtherData)
     await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });
   const differsAt = await options.checkStored?.();
   if (differsAt) input.safeguards = { ...safeguards, differsAt };
   const actor = await system.spawn(name, raft(stateMachine), { ...spawn, input });
-  witness.follow(system, actor);
+  voucher.follow(system, actor);
   noteRecovery(system, actor);
   return new Replica(stateMachine, options, actor);
 }

@@ -1,4 +1,4 @@
-import { type Address, address, type CheckConfiguration, type NetworkView, type NodeView } from '@synod/protocol';
+import { type Address, address, type CheckConfiguration, type NodeView } from '@synod/protocol';
 import type { Model } from '@synod/protocol/internal/verify';
 import { safeguarded } from './deployment-models.ts';
 import { always, OTHER_DISK, SECOND_SERVER, type Server, sometimes } from './deployment-properties.ts';
@@ -16,7 +16,7 @@ const THIRD_SERVER = address('raft', 'n3');
  */
 const laterGroup = (
   servers: readonly Address[],
-  mayStand: (actor: Address, hasNewDisk: boolean, moving: NetworkView['inFlight']) => boolean,
+  mayStand: (actor: Address, hasNewDisk: boolean, moving: readonly { from: Address; to: Address }[]) => boolean,
 ) =>
   ({
     network: { order: 'fifo' },

@@ -1,9 +1,9 @@
 // What a disk knows of its cluster.
 //
 // An empty replica cannot tell a new group from one that its node has lost with an earlier disk. So it waits for all
-// founders, of which one would have the data. A disk spares later groups that wait: once in its life, it asks each other
-// member in which groups that one has taken part. Its node has lost no group that none of them names, and the disk
-// remembers each group that comes later. It therefore vouches for such a replica, which then needs only a majority.
+// founders, of which one would have the data. A disk spares later groups that wait: once in its life, it asks each
+// other member in which groups that one has taken part. Its node has lost no other group, and the disk remembers all
+// that come later. So it vouches for the empty replica of such a group, which then needs only a majority.
 //
 // For example, a, b and c have met. While c is dead, a and b found "jobs". If b then loses its disk, its new one hears
 // of "jobs" from a, or does not hear a at all. Either way it does not vouch, and founds no second "jobs" with c.

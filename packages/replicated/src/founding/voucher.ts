@@ -21,25 +21,25 @@ const RETRY_MS = 2_000;
 const ANSWER_MS = 10_000;
 
 /** By the internals of a system, which all its wrappers share. */
-const witnesses = processWide('clusterWitnesses', () => new WeakMap<object, Promise<ClusterWitness>>());
+const vouchers = processWide('clusterVouchers', () => new WeakMap<object, Promise<ClusterVoucher>>());
 
-/** Returns the witness of a system. Call it before a replica starts. @throws the errors of the storage. */
-export function witnessOf(system: System): Promise<ClusterWitness> {
+/** Returns the voucher of a system. Call it before a replica starts. @throws the errors of the storage. */
+export function voucherOf(system: System): Promise<ClusterVoucher> {
   const internals = internalsOf(system);
   const open = async () => {
     await markBackup(system);
-    return new ClusterWitness(await ClusterRecord.open(internals.host.storage, system.node));
+    return new ClusterVoucher(await ClusterRecord.open(internals.host.storage, system.node));
   };
-  const opening = witnesses.get(internals) ?? open();
-  witnesses.set(internals, opening);
+  const opening = vouchers.get(internals) ?? open();
+  vouchers.set(internals, opening);
   return opening.catch((error: unknown) => {
-    witnesses.delete(internals);
+    vouchers.delete(internals);
     throw error;
   });
 }
 
 /** Keeps a node's `ClusterRecord` up to date, and tells its empty replicas whether the disk vouches for them. */
-export class ClusterWitness {
+export class ClusterVoucher {
   readonly #record: ClusterRecord;
   /** The running replicas that are empty. */
   readonly #empty = new Set<RaftActor>();
