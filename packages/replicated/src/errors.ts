@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { memberErrors } from './member-errors.ts';
-import { RECOVERY_HINT, replicaErrors } from './replica-errors.ts';
+import { replicaErrors } from './replica-errors.ts';
 
 /** The phrases of error messages that depend on the replicated service. */
 export interface ErrorWording {
@@ -51,7 +51,7 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
     waitsForMajority: (name: string, node: string, voters: readonly string[], nodes: readonly string[]) =>
       new SynodError(
         `${prefix}_NO_LEADER`,
-        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. It gets no vote from ${nodes.join(', ')}; check that these nodes are running, and can reach each other. ${RECOVERY_HINT}`,
+        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. It gets no vote from ${nodes.join(', ')}; check that these nodes are running, and can reach each other.`,
         { details: { name, nodes } },
       ),
 

@@ -14,6 +14,7 @@ import type { RaftActor } from './detector.ts';
 import type { RequestErrors } from './errors.ts';
 import { askingMs, findingOf, foreignFinding, JOINING_MS } from './findings.ts';
 import { isRemoved } from './members.ts';
+import { RECOVERY_HINT } from './replica-errors.ts';
 
 /** How long the leader of a recovered group waits for its peers before it logs their absence, in milliseconds. */
 const PEERS_MS = 30_000;
@@ -161,7 +162,8 @@ export class ReplicaMonitor {
     const { configurations } = context;
     const { system, errors, peers } = this.#parts;
     const voters = (Object.keys(configurations.at(-1)?.voters ?? {}) as Address[]).map(nodeOf);
-    const { wait } = this;
+    const { code, message } = this.wait ?? {};
+    const wait = code && { code, message: `${message} ${RECOVERY_HINT}` };
     if (voters.length === 0) this.#warn(errors.notAdded(this.#name, system.node));
     else if (wait && isEmptyServer(context) && silentFounders(context).length > 0) this.#warn(wait);
     else if (peers && voters.some((node) => node !== system.node && !peers.includes(node)))
@@ -172,7 +174,7 @@ export class ReplicaMonitor {
     }
   }
 
-  #warn({ code, message }: SynodError): void {
+  #warn({ code, message }: Pick<SynodError, 'code' | 'message'>): void {
     if (!this.#warnings.has(message)) this.#internals.host.warn(code, message);
     this.#warnings.add(message);
   }

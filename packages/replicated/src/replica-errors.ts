@@ -25,7 +25,7 @@ export const replicaErrors = (prefix: string) => ({
   waitsForFounders: (name: string, nodes: readonly string[]) =>
     new SynodError(
       `${prefix}_NO_LEADER`,
-      `"${name}" is empty here, and waits for founders that have not answered. Start ${nodes.join(', ')}, and open it there, or correct the option peers. ${RECOVERY_HINT}`,
+      `"${name}" is empty here, and waits for founders that have not answered. Start ${nodes.join(', ')}, and open it there, or correct the option peers.`,
       { details: { name, nodes } },
     ),
 

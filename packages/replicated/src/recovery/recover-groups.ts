@@ -62,8 +62,8 @@ export async function recoverGroups(options: RecoverGroupsOptions): Promise<Reco
   if ((await confirm(plan)) !== true) throw recoveryRefused('The recovery was not confirmed.');
   const names = groups.map(({ name }) => name);
   for (const name of names) checkStopped(system, name);
-  await forgetCluster(storage);
   await writeOrders(storage, names, order);
+  await forgetCluster(storage);
   // A Raft actor that the app spawns itself reads no orders, and would start as a member of its former group.
   await Promise.all(names.map((name) => storeHalt(storage, name, HALT_REASON)));
   if (cluster !== undefined) await storage.rename?.(cluster);

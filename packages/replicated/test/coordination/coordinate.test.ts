@@ -55,12 +55,13 @@ it('a node that waits for a majority says so once, and names what waits', async 
   await Promise.all([b.system.kill(), c.system.kill()]);
   void Promise.allSettled([a.elect('x', () => {}), a.lock('y'), a.singleton('z', createMachine({}))]);
   await clock.advance(20_000);
-  expect(logged.flatMap(({ text }) => text.match(/^.* waits for a majority(: [^.]*)?/)?.[0] ?? []).sort()).toEqual([
+  expect(logged.flatMap(({ text }) => text.match(/^.*? waits for a majority(: [^.]*)?/)?.[0] ?? []).sort()).toEqual([
     '"coordination" has no leader, so a waits for a majority: 2 of a, b, c',
     'The job "x" waits for a majority',
     'The lock "y" waits for a majority',
     'The singleton "z" waits for a majority',
   ]);
+  expect(logged.filter(({ text }) => text.includes('no vote from b, c;'))).toHaveLength(4);
 });
 
 it('a lock that three nodes want is held for at least half of the time', async () => {
