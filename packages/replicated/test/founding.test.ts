@@ -1,5 +1,5 @@
 import { createVirtualClock, type SystemOptions } from '@synod/runtime';
-import { setFromBackup } from '@synod/runtime/internal/hosting';
+import { internalsOf, setFromBackup } from '@synod/runtime/internal/hosting';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -194,7 +194,7 @@ describe('no rival of a later group is founded by the node that has missed it, a
 
 describe('a disk that may have forgotten a group waits for all founders', () => {
   it.each([
-    ['a backup', ({ system }) => setFromBackup(system.storage, true)],
+    ['a backup', ({ system }) => setFromBackup(internalsOf(system).host.storage, true)],
     ['a recovered one', (options) => recoverGroups({ ...options, tokensAbove: 0, confirm: () => true })],
   ] as const satisfies [string, Parameters<Site['edit']>[1]][])('%s', async (_, change) => {
     const site = await foundedSite();
