@@ -1,5 +1,5 @@
 import type { Draws, RecordedDraws } from '@synod/protocol/internal/trace';
-import { isMachine, isPlainDate, logicKindOf, wrapActorActions } from '@synod/statechart/internal';
+import { isMachine, isPlainDate, logicKindOf, wrapActorActions, wrapTreeSteps } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
 import { watchingDates } from './date-watch.ts';
 import { type DrawTap, withTap, withTapPaused, wrapSteps } from './draw-tap.ts';
@@ -156,7 +156,7 @@ export function watchDraws(actor: AnyActor, options?: RecordingOptions, runsMach
   noteOutput('context', { input: actor.options.input });
   if (!runsMachine && logicKindOf(logic) !== 'transition') return false;
   // The recorder of guards wraps a machine later, and may report a microstep last. That must be within the step.
-  if (wrapped.get(logic) !== logic.transition && !rewrapped.has(logic)) {
+  if (!wrapTreeSteps(actor, recordStep) && wrapped.get(logic) !== logic.transition && !rewrapped.has(logic)) {
     if (!wrapSteps(logic, recordStep)) return false;
     if (wrapped.has(logic)) rewrapped.add(logic);
     wrapped.set(logic, logic.transition);

@@ -1,4 +1,5 @@
 import type { AnyActorRef } from 'xstate';
+import type { StepWrapper } from './tree/actor.ts';
 
 /** The function through which a system delivers its actors' events. It marks the sender's place in a call stack. */
 export const relayFunctionOf = (system: object): (() => void) => Reflect.get(system, '_relay');
@@ -14,6 +15,11 @@ export function wrapActorActions(actor: AnyActorRef, around: (action: Executable
   const scope: { actionExecutor(action: ExecutableAction): void } = Reflect.get(actor, '_actorScope');
   const execute = scope.actionExecutor;
   scope.actionExecutor = (action) => around(action, () => execute(action));
+}
+
+/** Runs `around` for each snapshot that an actor of a tree computes. Returns false for one of XState's own actors. */
+export function wrapTreeSteps(actor: object, around: StepWrapper): boolean {
+  return 'isOpen' in actor && Reflect.set(actor, 'stepWrapper', around);
 }
 
 /** Makes an actor execute only the actions that `shouldRun` accepts. */

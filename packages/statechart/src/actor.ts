@@ -124,8 +124,9 @@ export const hasBeenStopped = (ref: AnyActorRef): boolean => Object(ref)._proces
 
 /** Whether an actor has completed its start, and is not handling an event. */
 export function isIdle(ref: AnyActorRef): boolean {
-  const { _active, _current } = Object(ref).mailbox;
-  return _active && !_current;
+  const { mailbox, isOpen, isBusy } = Object(ref);
+  // An actor that a tree has adopted still has XState's mailbox, and does not use it.
+  return isOpen === undefined ? mailbox._active && !mailbox._current : isOpen && !isBusy;
 }
 
 /** Sets or removes a fake parent. XState's own `parent` option requires a real actor system. */

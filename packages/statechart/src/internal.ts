@@ -20,7 +20,7 @@ export {
   hasActorOfXState6,
   hookActorConstructor,
   relayFunctionOf,
-  wrapActorActions,
+  wrapActorActions, wrapTreeSteps,
 } from './actor-hooks.ts';
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
 export { WatchedEnvironment } from './ambient/watched.ts';

@@ -3,9 +3,6 @@ import { isPromise } from './realms.ts';
 
 // XState awaits no function of a step: a promise passes as a guard, and assigns nothing. A host must not store that.
 
-/** Holds the keeper in the system of a stored machine. */
-export const KEEPER = Symbol('keeper');
-
 /** Calls `report` if `result` is a promise that rejects. */
 export function catchRejection(result: unknown, report: (error: unknown) => void): void {
   if (isPromise(result)) result.catch(report);
@@ -26,6 +23,6 @@ export function synchronous<T>(result: T, subject: string): T {
   );
 }
 
-/** As `synchronous`, if the `system` is stored. */
+/** As `synchronous`, if the `system` belongs to a tree that is stored. */
 export const unlessPromise = <T>(result: T, system: unknown, subject: string): T =>
-  isThenable(result) && KEEPER in Object(system) ? synchronous(result, subject) : result;
+  isThenable(result) && Object(system).driver?.keeper ? synchronous(result, subject) : result;

@@ -24,3 +24,4 @@ export const sendParent = xstate.sendParent;
 export const sendTo = xstate.sendTo;
 export const spawnChild = xstate.spawnChild;
 export const stopChild = xstate.stopChild;
+export const toObserver = xstate.toObserver;

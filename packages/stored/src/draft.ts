@@ -12,7 +12,6 @@ import {
   type InternalActor,
   idPathOf,
   inRealTime,
-  isInterceptedBy,
   isNewWarning,
   type PromiseStart,
   type RestoreResult,
@@ -289,7 +288,7 @@ export class Draft implements ActorHost {
     }
     for (const effect of step.effects) {
       const isOfRow = effect.kind === 'action' || this.#uncalled.has(effect.actor);
-      if (isOfRow || !isInterceptedBy(effect.actor, live)) this.#effects.push(effect);
+      if (isOfRow || !live.has(effect.actor)) this.#effects.push(effect);
       else this.#fail(needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`));
     }
     // A restore also lists the promises that have finished, if their state is still active.

@@ -6,7 +6,6 @@ import {
   ArgumentSchemas,
   checkShape,
   checkVersions,
-  compileHostedSteps,
   warnOfUnknownNames,
 } from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
@@ -121,7 +120,6 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0] ?? handOver.ms);
   warnOfUnknownNames(machine, options, host);
   warnOfUnfitStates(name, machine, host);
-  if (isHost) compileHostedSteps(machine);
   const { clock } = host;
   const policy = SecretPolicy.of(redact);
   const warn = (code: string, text: string, error?: unknown) => {

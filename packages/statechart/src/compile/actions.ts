@@ -31,7 +31,10 @@ export function runInstructions(frame: MacrostepFrame, instructions: readonly Ac
   }
 }
 
-type Queued = (frame: MacrostepFrame) => void;
+/** An enqueued action. `source` is the argument of `enqueue` itself. */
+type Queued = ((frame: MacrostepFrame) => void) & { readonly source?: ActionSource };
+
+const NO_SOURCES: readonly ActionSource[] = [];
 
 /** Compiles the actions of one machine. Actions that involve other actors are supported only in a live actor. */
 export class ActionCompiler {
@@ -81,7 +84,6 @@ export class ActionCompiler {
       return (frame, params) => runCustomAction(id, frame, type, params, code);
     }
     const { assignment, event, sendId, collect, type, rule } = code;
-    if (actors?.isLeftToXState?.(code)) return this.#resolvedByXState(actors, code);
     if (rule) return (frame) => this.#enact(frame, rule);
     switch (type) {
       case 'xstate.assign':
@@ -114,7 +116,7 @@ export class ActionCompiler {
   }
 
   #raise(frame: MacrostepFrame, event: unknown, options: RaiseOptions, params: unknown): void {
-    runRaise(this.#machineId, this.#implementations.delays, frame, event, options, params);
+    runRaise(frame, event, options, params, this.#actors?.raiseLater);
   }
 
   /** Returns the `spawn` function for an `assign()` or the context factory. */
@@ -135,12 +137,14 @@ export class ActionCompiler {
     const outer = this.#queued;
     const queued: Queued[] = [];
     this.#queued = queued;
+    let returned: unknown;
     try {
       const check = (guard: NonNullable<GuardSource>) => this.#guard(guard)({ context, event }, frame);
-      collect({ context, event, enqueue: this.#enqueue, check, self, system } as object, params);
+      returned = collect({ context, event, enqueue: this.#enqueue, check, self, system } as object, params);
     } finally {
       this.#queued = outer;
     }
+    frame.contexts.collected?.(returned, returned ? queued.map(({ source }) => source) : NO_SOURCES, frame);
     for (let at = 0; at < queued.length; at++) (queued[at] as Queued)(frame);
   }
 
@@ -178,7 +182,7 @@ export class ActionCompiler {
     return Object.assign(
       (source: ActionSource) => {
         const instruction = this.#dynamic(source);
-        push((frame) => runInstructions(frame, [instruction]));
+        push(Object.assign((frame: MacrostepFrame) => runInstructions(frame, [instruction]), { source }));
       },
       {
         assign: (assignment: unknown) => push((frame) => runAssign(frame, assignment, undefined, this.spawn(frame))),

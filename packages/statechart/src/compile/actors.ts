@@ -1,4 +1,5 @@
 import type { AnyActorRef, AnyMachineSnapshot, EventObject } from 'xstate';
+import { unlessPromise } from '../returned-promise.ts';
 import {
   assign as xstateAssign,
   sendParent as xstateSendParent,
@@ -6,13 +7,13 @@ import {
   spawnChild as xstateSpawnChild,
   stopChild as xstateStopChild,
 } from '../xstate.ts';
-import { passToActionExecutor } from './builtins.ts';
+import { passToActionExecutor, type RaiseOptions } from './builtins.ts';
 import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from './frame.ts';
 import type { ActionInstruction } from './instruction.ts';
 import type { ActionSource, ChartFunction, InvokeNode } from './nodes.ts';
 
 // Actions that involve other actors need a live actor. This module delegates them to XState, one action at a time.
-// Only `compileLogic` and the hosts of entities import it, so other apps do not load it.
+// Only `compileLogic` and the trees of actors import it, so other apps do not load it.
 
 /**
  * The `resolve` of XState's built-in actions (5.33).
@@ -35,6 +36,7 @@ function resolveBuiltInAction(frame: MacrostepFrame, code: ChartFunction, params
   const before = frame.snapshot();
   const extra = { internalQueue: frame.queue, deferredActorIds: frame.entering?.ids };
   const [after, given, further] = (code.resolve as Resolve)(frame.live, before, args, params, code, extra);
+  if (typeof code.event === 'function') unlessPromise(Object(given).event, frame.system, 'The function of an event');
   if (after !== before) {
     frame.context = after.context;
     frame.children = after.children;
@@ -137,6 +139,6 @@ export const LIVE_ACTORS = {
 };
 
 export type LiveActors = typeof LIVE_ACTORS & {
-  /** Selects further built-in actions that XState resolves, because a host has changed them. */
-  isLeftToXState?(action: ChartFunction): boolean;
+  /** Takes the place of XState's `raise` with a `delay`. */
+  raiseLater?(frame: MacrostepFrame, event: EventObject, options: RaiseOptions, params: unknown): void;
 };

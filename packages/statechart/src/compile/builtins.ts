@@ -89,22 +89,23 @@ export interface RaiseOptions {
 }
 
 export function runRaise(
-  machineId: string,
-  delays: Readonly<Record<string, unknown>>,
   frame: MacrostepFrame,
   expression: unknown,
-  { id, delay: given }: RaiseOptions,
+  options: RaiseOptions,
   params: unknown,
+  raiseLater?: (frame: MacrostepFrame, event: EventObject, options: RaiseOptions, params: unknown) => void,
 ): void {
   if (typeof expression === 'string') {
     throw new Error(`Only event objects may be used with raise; use raise({ type: "${expression}" }) instead`);
   }
   const event = eventOf(expression, frame, params);
-  const delay = evaluate(typeof given === 'string' ? delays[given] : given, frame, params);
+  const { id, delay: given } = options;
+  if (raiseLater && given !== undefined) return raiseLater(frame, event, options, params);
+  const delay = evaluate(typeof given === 'string' ? frame.machine.implementations.delays[given] : given, frame, params);
   if (typeof delay !== 'number') frame.queue.push(event);
   if (frame.live)
     return passToActionExecutor(frame, 'xstate.raise', { event, id, delay }, EXECUTE.raise, actionArgsOf(frame));
-  const timer = timerEffectOf(machineId, { event, id, delay }, frame.isApp);
+  const timer = timerEffectOf(frame.machine.id, { event, id, delay }, frame.isApp);
   if (timer) frame.effects.push(timer);
 }
 

@@ -1,6 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { type TransitionRef, transitionRefs } from '../chart.ts';
-import { type Dialect, dialectOf } from '../dialect.ts';
+import { type Dialect, dialectOf, type MachineClass, machineClassOf } from '../dialect.ts';
 import { ActionCompiler } from './actions.ts';
 import type { LiveActors } from './actors.ts';
 import { type CompiledGuard, compileGuard } from './guards.ts';
@@ -31,8 +31,6 @@ export interface CompiledState {
   readonly number: number;
   readonly entry: readonly ActionInstruction[];
   readonly exit: readonly ActionInstruction[];
-  /** The actions of the initial transition. */
-  readonly initial: readonly ActionInstruction[];
   /** Runs after entry, to resolve events sent to actors that the state has just invoked. */
   readonly entered: readonly ActionInstruction[];
   /** Stops the invoked actors. */
@@ -48,6 +46,7 @@ export class CompiledChart {
   readonly methods: AnyMachineSnapshot;
   readonly #states = new Map<StateNode, CompiledState>();
   readonly #transitions = new Map<TransitionNode, CompiledTransition>();
+  readonly #refOf: (transition: TransitionNode) => TransitionRef;
   readonly actions: ActionCompiler;
   /** Undefined if the machine may not use other actors. */
   readonly actors: LiveActors | undefined;
@@ -59,55 +58,82 @@ export class CompiledChart {
     this.root = rootStateOf(machine);
     this.dialect = dialectOf(machine);
     this.actions = new ActionCompiler(machine, actors);
-    const refOf = transitionRefs(machine);
-    for (const node of walkStates(this.root)) this.#compile(node, refOf);
-    this.methods = machine.resolveState({ value: {} } as never);
+    this.#refOf = transitionRefs(machine);
+    this.methods = snapshotMethodsOf(machineClassOf(machine));
+    // A live actor compiles each part when it first needs it. As under XState, a mistake in another part does no harm.
+    if (actors) return;
+    for (const node of walkStates(this.root)) {
+      this.state(node);
+      this.initialActions(node);
+      for (const transition of [...node.transitions.values(), node.always ?? []].flat()) this.transition(transition);
+    }
+  }
+
+  /** XState's own function, which a wrapper of the machine may have replaced for the moment. */
+  get restoreSnapshot(): AnyStateMachine['restoreSnapshot'] {
+    return Object.getPrototypeOf(this.machine.root.machine).restoreSnapshot.bind(this.machine);
   }
 
   state(node: StateNode): CompiledState {
-    return this.#states.get(node) as CompiledState;
+    let state = this.#states.get(node);
+    if (!state) {
+      state = this.#compileState(node);
+      this.#states.set(node, state);
+    }
+    return state;
+  }
+
+  /** The actions of a state's initial transition. */
+  initialActions(node: StateNode): readonly ActionInstruction[] {
+    return this.#compileActions(node.initial.actions, `the initial transition of state "${node.id}"`);
   }
 
   transition(transition: TransitionNode): CompiledTransition {
-    return this.#transitions.get(transition) as CompiledTransition;
+    let compiled = this.#transitions.get(transition);
+    if (!compiled) {
+      const ref = this.#refOf(transition);
+      const actions = this.#compileActions(transition.actions, `transition "${ref}"`);
+      compiled = { transition, guard: this.#guard(transition.guard), actions, ref, number: this.#transitions.size };
+      this.#transitions.set(transition, compiled);
+    }
+    return compiled;
   }
 
-  #compile(node: StateNode, refOf: (transition: TransitionNode) => TransitionRef): void {
+  #compileState(node: StateNode): CompiledState {
     const { invoke } = node;
     const actors = invoke.length > 0 ? this.actors : undefined;
     if (invoke.length > 0 && !actors) throw compileUnsupportedError(this.machine.id, 'invoke', `state "${node.id}"`);
-    const actions = (sources: readonly ActionSource[], place: string) =>
-      sources.map((source) => this.actions.compile(source, place));
     const ids = invoke.map(({ id }) => id);
-    this.#states.set(node, {
+    return {
       number: this.#states.size,
       entry: [
         ...(actors ? [instruction((frame) => actors.beginStateEntry(frame, ids))] : []),
-        ...actions(
+        ...this.#compileActions(
           [...node.entry, ...(actors ? invoke.map(actors.startInvokeAction) : [])],
           `the entry of state "${node.id}"`,
         ),
       ],
-      exit: actions(node.exit, `the exit of state "${node.id}"`),
-      initial: actions(node.initial.actions, `the initial transition of state "${node.id}"`),
+      exit: this.#compileActions(node.exit, `the exit of state "${node.id}"`),
       entered: actors ? [instruction(actors.finishStateEntry)] : [],
       stops: actors ? invoke.map(actors.stopInvokeInstruction) : [],
-    });
-    for (const transition of [...[...node.transitions.values()].flat(), ...(node.always ?? [])]) {
-      const ref = refOf(transition);
-      this.#transitions.set(transition, {
-        transition,
-        guard: this.#guard(transition.guard),
-        actions: actions(transition.actions, `transition "${ref}"`),
-        ref,
-        number: this.#transitions.size,
-      });
-    }
+    };
+  }
+
+  #compileActions(sources: readonly ActionSource[], place: string): ActionInstruction[] {
+    return sources.map((source) => this.actions.compile(source, place));
   }
 
   #guard(source: GuardSource): CompiledGuard | undefined {
     return source ? compileGuard(source, implementationsOf(this.machine)) : undefined;
   }
 }
+
+const methodsByClass = new WeakMap<MachineClass, AnyMachineSnapshot>();
+
+const snapshotMethodsOf = (Machine: MachineClass): AnyMachineSnapshot => {
+  const snapshot = methodsByClass.get(Machine) ?? new Machine({}).resolveState({ value: {} } as never);
+  methodsByClass.set(Machine, snapshot);
+  return snapshot;
+};
 
 const instruction = (action: ActionInstruction['action']): ActionInstruction => ({ action, params: undefined });

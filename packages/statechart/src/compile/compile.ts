@@ -13,9 +13,10 @@ import type {
 } from 'xstate';
 import { checkOptions } from '../check-options.ts';
 import { checkXState } from '../check-xstate.ts';
+import { unlessPromise } from '../returned-promise.ts';
 import { createEngine, type Engine, type EngineRules } from '../step.ts';
 import { LIVE_ACTORS } from './actors.ts';
-import { runAssign } from './builtins.ts';
+import { mergeIntoContext } from './builtins.ts';
 import { ConfigurationCache } from './configurations.ts';
 import { Macrostep, type MacrostepOptions } from './macrostep.ts';
 
@@ -87,23 +88,11 @@ function logicOf<TMachine extends AnyStateMachine>(
   machine: TMachine,
   configurations: ConfigurationCache,
 ): LogicOf<TMachine> {
-  const around = (live: AnyActorScope): MacrostepOptions => ({ self: live.self, system: live.system, live });
   const logic = {
     config: machine.config,
     transition: (snapshot: AnyMachineSnapshot, event: AnyEventObject, scope: AnyActorScope) =>
       new Macrostep(configurations, snapshot, configurations.at(snapshot), event, around(scope)).run(),
-    getInitialSnapshot: (scope: AnyActorScope, input: unknown) => {
-      const macrostep = beginning(configurations, input, around(scope));
-      let snapshot = macrostep.snapshot();
-      try {
-        assignContext(configurations, macrostep);
-        snapshot = macrostep.snapshot();
-        return start(configurations, macrostep);
-      } catch (error) {
-        if (!configurations.chart.dialect.catchesStartErrors) throw error;
-        return { ...snapshot, status: 'error', error };
-      }
-    },
+    getInitialSnapshot: (scope: AnyActorScope, input: unknown) => initialSnapshotOf(configurations, scope, input),
     getPersistedSnapshot: machine.getPersistedSnapshot,
     restoreSnapshot: machine.restoreSnapshot,
     start: machine.start,
@@ -111,9 +100,25 @@ function logicOf<TMachine extends AnyStateMachine>(
   return logic as unknown as LogicOf<TMachine>;
 }
 
+const around = (live: AnyActorScope): MacrostepOptions => ({ self: live.self, system: live.system, live });
+
+/** The first snapshot of a live actor. As in XState, it holds the error if the machine throws. */
+export function initialSnapshotOf(configurations: ConfigurationCache, scope: AnyActorScope, input: unknown) {
+  const macrostep = beginning(configurations, input, around(scope));
+  let snapshot = macrostep.snapshot();
+  try {
+    assignContext(configurations, macrostep);
+    snapshot = macrostep.snapshot();
+    return start(configurations, macrostep);
+  } catch (error) {
+    if (!configurations.chart.dialect.catchesStartErrors) throw error;
+    return { ...snapshot, status: 'error', error } as AnyMachineSnapshot;
+  }
+}
+
 const beginning = (configurations: ConfigurationCache, input: unknown, around: MacrostepOptions): Macrostep => {
   const event = { type: 'xstate.init', input };
-  return new Macrostep(configurations, configurations.beforeFirst(), configurations.first, event, around);
+  return new Macrostep(configurations, configurations.beforeFirst(around.live), configurations.first, event, around);
 };
 
 /** Computes the context from the input. */
@@ -122,7 +127,8 @@ function assignContext({ chart: { machine, actions } }: ConfigurationCache, macr
   if (typeof context !== 'function') return;
   const spawn = actions.spawn(macrostep, 'the context');
   const { input } = macrostep.event as unknown as { input: unknown };
-  runAssign(macrostep, () => context({ spawn, input, self: macrostep.self }), undefined, spawn);
+  const { self, system } = macrostep;
+  mergeIntoContext(macrostep, unlessPromise(context({ spawn, input, self }), system, 'The function "context"'));
 }
 
 /** Enters the initial states and completes the macrostep. */

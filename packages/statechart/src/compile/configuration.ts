@@ -166,7 +166,7 @@ function first(candidates: readonly Candidate[], frame: MacrostepFrame): Candida
     const { guard } = candidate.compiled;
     if (!guard) return candidate;
     try {
-      if (guard(args, frame)) return candidate;
+      if (frame.guardTrace?.evaluate(candidate.compiled, args, false) ?? guard(args, frame)) return candidate;
     } catch (error) {
       throw failed(candidate, args.event, error);
     }
@@ -189,7 +189,7 @@ function firstAlways(candidates: readonly Candidate[], frame: MacrostepFrame): C
   for (let at = 0; at < candidates.length; at++) {
     const candidate = candidates[at] as Candidate;
     const { guard } = candidate.compiled;
-    if (!guard || guard(args, frame)) return candidate;
+    if (!guard || (frame.guardTrace?.evaluate(candidate.compiled, args, true) ?? guard(args, frame))) return candidate;
   }
   return undefined;
 }

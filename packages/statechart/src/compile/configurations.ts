@@ -1,4 +1,4 @@
-import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, StateValue } from 'xstate';
 import { assert } from '../assert.ts';
 import { checkSupported } from '../supported.ts';
 import type { LiveActors } from './actors.ts';
@@ -19,15 +19,20 @@ interface SnapshotFields {
   readonly historyValue: HistoryValue;
 }
 
+/** Parallel states can form countless configurations. Beyond this number, a live actor's cache begins anew. */
+const MAX_CONFIGURATIONS = 2_000;
+
 /** Caches the sets of active states that a machine has reached, and builds snapshots from them. */
 export class ConfigurationCache implements ConfigurationRegistry {
   readonly chart: CompiledChart;
   readonly contexts: MergesContexts;
   /** The configuration before the initial states are entered. */
-  readonly first: StateConfiguration;
+  first: StateConfiguration;
   #entrance: MicrostepPlan<StateConfiguration> | undefined;
   readonly #byNumbers = new Map<string, StateConfiguration>();
-  readonly #byNodes = new WeakMap<readonly StateNode[], StateConfiguration>();
+  #byNodes = new WeakMap<readonly StateNode[], StateConfiguration>();
+  /** By the JSON of a state value. */
+  readonly #byValue = new Map<string, StateConfiguration>();
 
   /** @throws SynodError `COMPILE_UNSUPPORTED`. Other actors are supported only with `actors`. */
   constructor(machine: AnyStateMachine, actors?: LiveActors, contexts: MergesContexts = new ContextMerger()) {
@@ -46,17 +51,26 @@ export class ConfigurationCache implements ConfigurationRegistry {
     return this.#entrance;
   }
 
-  get size(): number {
-    return this.#byNumbers.size;
-  }
-
   of(nodes: readonly StateNode[]): StateConfiguration {
     const key = nodes.map((node) => this.chart.state(node).number).join();
     let configuration = this.#byNumbers.get(key);
     if (!configuration) {
+      if (this.chart.actors && this.#byNumbers.size >= MAX_CONFIGURATIONS) this.#clear();
       configuration = new StateConfiguration(this, nodes);
       this.#byNumbers.set(key, configuration);
       this.#byNodes.set(nodes, configuration);
+    }
+    return configuration;
+  }
+
+  /** Returns the configuration that XState would restore for a state value. */
+  ofValue(value: StateValue): StateConfiguration {
+    const key = typeof value === 'string' ? `.${value}` : JSON.stringify(value);
+    let configuration = this.#byValue.get(key);
+    if (!configuration) {
+      const persisted = { value, context: {}, children: {}, historyValue: {} };
+      configuration = this.at(this.chart.restoreSnapshot(persisted as never, {} as never));
+      if (this.#byValue.size < MAX_CONFIGURATIONS) this.#byValue.set(key, configuration);
     }
     return configuration;
   }
@@ -81,7 +95,8 @@ export class ConfigurationCache implements ConfigurationRegistry {
   }
 
   snapshot(configuration: StateConfiguration, held: SnapshotFields): AnyMachineSnapshot {
-    const { matches, hasTag, can, getMeta, toJSON, machine } = this.chart.methods;
+    const { machine, methods } = this.chart;
+    const { matches, hasTag, can, getMeta, toJSON } = methods;
     return {
       status: held.status,
       output: held.output,
@@ -102,16 +117,25 @@ export class ConfigurationCache implements ConfigurationRegistry {
   }
 
   /** The snapshot before the initial states are entered. Its context is empty if the machine has a context factory. */
-  beforeFirst(): AnyMachineSnapshot {
-    const { context } = this.chart.machine.config as { context?: unknown };
+  beforeFirst(live: AnyActorScope | undefined): AnyMachineSnapshot {
+    const { context } = this.chart.machine.config as { context?: object };
+    const given = typeof context === 'function' ? undefined : context;
     const held = {
       status: 'active' as const,
-      context: typeof context === 'function' ? {} : ((context as object | undefined) ?? {}),
+      context: given ? (this.contexts.initial?.(given, live) ?? given) : {},
       output: undefined,
       error: undefined,
       children: {},
       historyValue: {},
     };
     return this.snapshot(this.first, held);
+  }
+
+  #clear(): void {
+    this.#byNumbers.clear();
+    this.#byValue.clear();
+    this.#byNodes = new WeakMap();
+    this.first = new StateConfiguration(this, [this.chart.root]);
+    this.#entrance = undefined;
   }
 }

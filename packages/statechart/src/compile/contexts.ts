@@ -1,10 +1,18 @@
-import type { AnyActorScope } from 'xstate';
+import type { AnyActorScope, AnyStateMachine } from 'xstate';
 
 type Merge = (context: object, change: object | null | undefined) => object;
 
 export interface MergesContexts {
   /** `live` is the scope of the actor, if the step has one. */
   merge(context: object, change: object | null | undefined, live?: AnyActorScope): object;
+  /** Returns the context with which an actor starts, given the object in its chart. */
+  initial?(context: object, live: AnyActorScope | undefined): object;
+  /** Receives what the function of an `enqueueActions` has returned, and the actions that it has passed to `enqueue`. */
+  collected?(
+    returned: unknown,
+    enqueued: readonly unknown[],
+    step: { readonly machine: AnyStateMachine; readonly live: AnyActorScope | undefined },
+  ): void;
 }
 
 /** After this many changes of the context's shape, no further merge functions are generated. */

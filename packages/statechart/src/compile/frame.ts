@@ -1,7 +1,9 @@
-import type { AnyActorScope, AnyMachineSnapshot, EventObject } from 'xstate';
+import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { TransitionRef } from '../chart.ts';
 import type { Effect } from '../effects.ts';
 import type { MergesContexts } from './contexts.ts';
 import type { HistoryValue } from './history.ts';
+import type { TransitionNode } from './nodes.ts';
 
 /**
  * An entry action may send to an actor that its state has not invoked yet. Such targets are resolved again after entry.
@@ -14,8 +16,20 @@ export interface PendingStateEntry {
 /** XState's `spawn` function. */
 export type SpawnFunction = (src: unknown, options?: unknown) => unknown;
 
+/** Evaluates the guards of a macrostep in place of the compiled ones, and reports them. */
+export interface GuardTrace {
+  evaluate(
+    candidate: { readonly transition: TransitionNode; readonly ref: TransitionRef },
+    args: GuardArgs,
+    isEventless: boolean,
+  ): boolean;
+  /** Ends the search for an event's transitions. `found` is undefined if a guard has thrown. */
+  selected(found: readonly TransitionNode[] | undefined): void;
+}
+
 /** The mutable state of a running macrostep, as guards and actions see it. */
 export interface MacrostepFrame {
+  readonly machine: AnyStateMachine;
   context: object;
   readonly contexts: MergesContexts;
   /** The event of the microstep. */
@@ -39,6 +53,7 @@ export interface MacrostepFrame {
   /** The scope of the live actor, if any. It executes actions instead of collecting effects. */
   readonly live: AnyActorScope | undefined;
   readonly isApp: boolean;
+  readonly guardTrace: GuardTrace | undefined;
   /** Builds the current snapshot, for the few guards and actions that need one. */
   snapshot(): AnyMachineSnapshot;
 }

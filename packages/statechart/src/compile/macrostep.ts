@@ -1,4 +1,4 @@
-import type { AnyActorScope, AnyMachineSnapshot, EventObject } from 'xstate';
+import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { assert } from '../assert.ts';
 import type { TransitionRef } from '../chart.ts';
 import type { Effect } from '../effects.ts';
@@ -7,7 +7,7 @@ import { runInstructions } from './actions.ts';
 import type { StateConfiguration } from './configuration.ts';
 import type { ConfigurationCache } from './configurations.ts';
 import type { MergesContexts } from './contexts.ts';
-import type { MacrostepFrame, PendingStateEntry } from './frame.ts';
+import type { GuardTrace, MacrostepFrame, PendingStateEntry } from './frame.ts';
 import type { HistoryValue } from './history.ts';
 import type { TransitionNode } from './nodes.ts';
 import type { MicrostepPlan } from './plan.ts';
@@ -44,6 +44,7 @@ export class Macrostep implements MacrostepFrame {
   readonly system: unknown;
   readonly live: AnyActorScope | undefined;
   readonly isApp: boolean;
+  guardTrace: GuardTrace | undefined;
   readonly #watch: TakenTransitions | undefined;
   readonly #configurations: ConfigurationCache;
   #configuration: StateConfiguration;
@@ -77,6 +78,10 @@ export class Macrostep implements MacrostepFrame {
     this.#watch = watch;
   }
 
+  get machine(): AnyStateMachine {
+    return this.#configurations.chart.machine;
+  }
+
   /** Returns the current snapshot, reusing the previous one if nothing changed. */
   snapshot(): AnyMachineSnapshot {
     if (this.#seen !== this.changes) {
@@ -91,7 +96,7 @@ export class Macrostep implements MacrostepFrame {
     const { type } = this.event;
     if (type === 'xstate.stop') return this.#end('stopped', this.error);
     if (type !== 'xstate.init') {
-      const plan = this.#configuration.onEvent(this);
+      const plan = this.#select();
       if (!plan && type.startsWith('xstate.error.actor')) {
         return this.#end('error', (this.event as EventObject & { error?: unknown }).error);
       }
@@ -103,7 +108,7 @@ export class Macrostep implements MacrostepFrame {
 
   /** Takes microsteps until the machine is stable. */
   settle(): AnyMachineSnapshot {
-    const most = this.#configurations.chart.machine.options?.maxIterations ?? Number.POSITIVE_INFINITY;
+    const most = this.machine.options?.maxIterations ?? Number.POSITIVE_INFINITY;
     let iterations = 0;
     let asksEventless = true;
     while (this.status === 'active') {
@@ -119,7 +124,7 @@ export class Macrostep implements MacrostepFrame {
       }
       if (this.queue.length === 0) break;
       this.event = this.queue.shift() as EventObject;
-      const plan = this.#configuration.onEvent(this);
+      const plan = this.#select();
       if (plan) this.take(plan);
       this.#report(plan);
       asksEventless = true;
@@ -144,6 +149,18 @@ export class Macrostep implements MacrostepFrame {
     this.changes++;
   }
 
+  #select(): MicrostepPlan<StateConfiguration> | undefined {
+    if (!this.guardTrace) return this.#configuration.onEvent(this);
+    let found: readonly TransitionNode[] | undefined;
+    try {
+      const plan = this.#configuration.onEvent(this);
+      found = plan?.transitions ?? NO_TRANSITIONS;
+      return plan;
+    } finally {
+      this.guardTrace.selected(found);
+    }
+  }
+
   #end(status: 'stopped' | 'error', error: unknown): AnyMachineSnapshot {
     const { dialect, actors } = this.#configurations.chart;
     if (status === 'stopped' || dialect.stopsChildrenOnError) actors?.stopAllChildren(this);
@@ -165,7 +182,7 @@ export class Macrostep implements MacrostepFrame {
       });
       return;
     }
-    const { id } = this.#configurations.chart.machine;
+    const { id } = this.machine;
     const most = this.isApp ? MAX_HOSTED_STEPS : MAX_MICROSTEPS;
     if (++this.#microsteps > most)
       assert(false, `${id}: ${most} microsteps for one event; look for a loop of transitions`);

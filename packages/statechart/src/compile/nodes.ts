@@ -69,7 +69,7 @@ export interface ChartFunction {
   readonly id?: string;
   readonly delay?: unknown;
   readonly sendId?: unknown;
-  readonly collect?: (args: object, params: unknown) => void;
+  readonly collect?: (args: object, params: unknown) => unknown;
   readonly value?: unknown;
   readonly label?: string;
 }

@@ -56,9 +56,9 @@ export function planMicrostep<TConfiguration extends HasActiveStates>(
   const completed = new Set<StateNode>();
   for (const node of [...states].sort((a, b) => a.order - b.order)) {
     active.add(node);
-    const { entry, initial, entered } = chart.state(node);
+    const { entry, entered } = chart.state(node);
     instructions.push(...entry);
-    if (byDefault.has(node)) instructions.push(...initial);
+    if (byDefault.has(node)) instructions.push(...chart.initialActions(node));
     instructions.push(...entered);
     if (node.type === 'final') instructions.push(...completion(chart.root, node, active, completed));
   }

@@ -38,19 +38,20 @@ export const isHostedPromise = (logic: AnyActorLogic): boolean => builtInStartOf
 
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
 
-type ContainerOf = (actor: InternalActor) => Container;
+/** The driver of a stored tree is its container. */
+const of = (actor: InternalActor): Container => actor.system.driver as unknown as Container;
 
 /**
- * Returns logic that reports to the container of its actor. `of` must be the same in each call.
+ * Returns logic that reports to the container of its actor.
  * Only XState's own functions are replaced. A `start` or `transition` of the app stays as it is.
  */
-export function containedLogic(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
+export function containedLogic(logic: AnyActorLogic): AnyActorLogic {
   if (typeof logic.config !== 'function') return logic;
   let result = contained.get(logic);
   if (!result) {
     const kind = builtInStartOf(logic);
-    if (kind === 'promise') result = containedPromise(logic, of);
-    else if (kind === 'callback') result = containedCallback(logic, of);
+    if (kind === 'promise') result = containedPromise(logic);
+    else if (kind === 'callback') result = containedCallback(logic);
     else result = logic;
     contained.set(logic, result);
   }
@@ -87,7 +88,7 @@ function checkedCall(actor: InternalActor, call: PromiseStart['create'], args: o
   return called;
 }
 
-function containedPromise(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
+function containedPromise(logic: AnyActorLogic): AnyActorLogic {
   const call = logic.config as PromiseStart['create'];
   const promise: AnyActorLogic = fromPromise((given) => {
     const actor = given.self as never;
@@ -105,7 +106,7 @@ function containedPromise(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic 
   return { ...logic, start: promise.start, transition } as AnyActorLogic;
 }
 
-function containedCallback(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
+function containedCallback(logic: AnyActorLogic): AnyActorLogic {
   const create = logic.config as (args: object) => unknown;
   const { start, transition } = fromCallback((args) => {
     const actor = args.self as never;

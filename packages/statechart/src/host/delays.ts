@@ -1,13 +1,7 @@
-import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import { dueAtOf, kindOfNonNumber } from '../deadline.ts';
 import { SynodError } from '../errors.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
-import type { InternalActor } from './internals.ts';
-import { AFTER_TIMER_PREFIX } from './record.ts';
-
-// XState passes a host only the length of a delay. It raises the event at once if that length is no number, even for
-// an `after`, and the host cannot tell this from a `raise` without a delay.
-// So a host computes delays itself, inside XState's actions.
 
 export interface Timing {
   readonly delayMs: number;
@@ -23,15 +17,6 @@ export interface Timing {
   readonly deadline?: string | undefined;
   /** When a `deadline` started, if it is never due. For other timers, that is `dueAt - delayMs`. */
   readonly startedAt?: number | undefined;
-}
-
-/** The part of a host's scheduler that the actions use. */
-interface Scheduler {
-  /** Whether the host computes this delay. It leaves the others to XState. */
-  computes(machine: AnyStateMachine, delay: unknown): boolean;
-  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): Timing | undefined;
-  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): Timing;
-  watchStarted(timer: Timing, context: unknown): void;
 }
 
 /** A key of `after`, or the option `delay` of `raise` or `sendTo`, as a number or a function. */
@@ -104,81 +89,3 @@ export const deadlineEventsOf = (machine: AnyStateMachine): readonly unknown[] =
   actionsAndInvokesOf(machine).flatMap((action) =>
     dueAtOf(implementationOf(machine, Object(action).delay)) ? Object(action).event.type : [],
   );
-
-/** The resolved parameters of `raise` and `sendTo`. */
-interface Sending {
-  readonly to?: InternalActor;
-  readonly event: EventObject;
-  readonly id: string | undefined;
-}
-
-/** The private parts of XState's built-in actions (5.19 to 5.33). */
-interface BuiltIn {
-  readonly event?: unknown;
-  readonly delay?: unknown;
-  /** Set for `enqueueActions`, whose `resolve` returns further actions. */
-  readonly collect?: unknown;
-  resolve(
-    scope: AnyActorScope,
-    snapshot: AnyMachineSnapshot,
-    args: object,
-    params: unknown,
-    options: object,
-    extra: object,
-  ): [AnyMachineSnapshot, Sending, (readonly unknown[])?];
-  execute(scope: AnyActorScope, sending: Sending): void;
-}
-
-const hooked = new WeakSet<object>();
-const timings = new WeakMap<Sending, readonly [Timing, context: unknown]>();
-
-/** Undefined for an actor that runs outside a host. */
-function schedulerOf({ system }: AnyActorScope): Scheduler | undefined {
-  const scheduler: unknown = system?.scheduler;
-  return 'timingOf' in Object(scheduler) ? (scheduler as Scheduler) : undefined;
-}
-
-export const isHosted = (scope: AnyActorScope): boolean => schedulerOf(scope) !== undefined;
-
-export const isHookedAction = (action: object): boolean => hooked.has(action);
-
-/** Lets hosts compute the delays of a machine. Under `createActor`, its actions behave as before. */
-export function hookDelays(machine: AnyStateMachine): void {
-  if (hooked.has(machine)) return;
-  hooked.add(machine);
-  actionsAndInvokesOf(machine).forEach(hookAction);
-}
-
-function hookAction(given: unknown): void {
-  const action: BuiltIn = Object(given);
-  const { resolve, execute, delay, collect } = action;
-  if (!resolve || (delay === undefined && !collect) || hooked.has(action) || Object.isFrozen(action)) return;
-  hooked.add(action);
-  const isAfter = String(Object(action.event).type).startsWith(AFTER_TIMER_PREFIX);
-  action.resolve = (scope, snapshot, args, params, options, extra) => {
-    const scheduler = schedulerOf(scope);
-    const isComputed = !collect && scheduler?.computes(snapshot.machine, delay);
-    const timing = isComputed ? scheduler?.timingOf(snapshot.machine, delay, [args, params], isAfter) : undefined;
-    const result = resolve(
-      scope,
-      snapshot,
-      args,
-      params,
-      isComputed ? { ...options, delay: timing?.delayMs } : options,
-      extra,
-    );
-    if (timing) timings.set(result[1], [timing, snapshot.context]);
-    if (scheduler) result[2]?.forEach(hookAction);
-    return result;
-  };
-  if (collect) return;
-  action.execute = (scope, sending) => {
-    const [timing, context] = timings.get(sending) ?? [];
-    if (!timing) return execute(scope, sending);
-    const source = scope.self as unknown as InternalActor;
-    scope.defer(() => {
-      const scheduler = schedulerOf(scope) as Scheduler;
-      scheduler.watchStarted(scheduler.set(source, sending.to ?? source, sending.event, timing, sending.id), context);
-    });
-  };
-}

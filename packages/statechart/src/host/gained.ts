@@ -1,7 +1,8 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { describeError } from '../errors.ts';
+import { logicNamed } from '../tree/actions.ts';
+import { TreeActor } from '../tree/actor.ts';
 import { UNKNOWN_EVENT } from '../waiting-deadline.ts';
-import { spawnChild } from '../xstate.ts';
 import { type Timing, timingOf } from './delays.ts';
 import type { ActiveInvoke } from './fit-children.ts';
 import { stateLabelOf } from './fit-states.ts';
@@ -51,12 +52,13 @@ export function hasNewAlways({ _snapshot: snapshot }: InternalActor, isMigrated:
 
 /** Creates the child as XState does when it enters the state. The child starts with its parent. */
 export function addChild(parent: InternalActor, { definition }: ActiveInvoke): void {
-  const action = spawnChild(definition.src as never, { ...definition, syncSnapshot: !!definition.onSnapshot } as never);
-  const { resolve } = action as unknown as { resolve(...args: unknown[]): [AnyMachineSnapshot] };
-  const [snapshot] = resolve(parent._actorScope, parent._snapshot, argumentsOf(parent), undefined, action);
-  const child = snapshot.children[definition.id] as InternalActor | undefined;
-  if (!child) throw new Error(`the machine has no logic "${definition.src}"`);
-  parent._snapshot = snapshot;
+  const { id, src, systemId, input: given, onSnapshot } = definition;
+  const snapshot = parent._snapshot as AnyMachineSnapshot;
+  const logic = logicNamed(snapshot.machine, src);
+  if (!logic) throw new Error(`the machine has no logic "${src}"`);
+  const input: unknown = typeof given === 'function' ? given(argumentsOf(parent) as never) : given;
+  const child = new TreeActor(logic, { id, src, parent, input, systemId, syncSnapshot: !!onSnapshot }, parent.system);
+  parent._snapshot = { ...snapshot, children: { ...snapshot.children, [id]: child } } as AnyMachineSnapshot;
   // XState does not start a child that is immediately done or failed, but its parent must still be notified.
-  if (child._snapshot.status !== 'active') parent._actorScope.defer(() => child.start());
+  if (child._snapshot.status !== 'active') parent.defer(() => child.start());
 }

@@ -1,29 +1,23 @@
-import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
 import { setDueTime } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
 import { setHost } from '../place.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
-import { createActor } from '../xstate.ts';
-import type { ActionCopies } from './action-copies.ts';
+import { refuseXState6 } from '../supported.ts';
+import { type ActorSteps, asRef, type CalledAction, NOT_STARTED, RUNNING, STOP, STOPPED, TreeActor } from '../tree/actor.ts';
+import { stepsOf } from '../tree/steps.ts';
+import { type ActorDelivery, restartLogic, type TreeDriver, TreeSystem } from '../tree/system.ts';
 import type { ActorHost } from './actor-host.ts';
 import { eventForChild } from './child-schemas.ts';
-import { isHostedPromise, type PromiseStart } from './contained-logic.ts';
+import { type Container, containedLogic, isHostedPromise, type PromiseStart } from './contained-logic.ts';
 import { ContextKeeper } from './context-keeper.ts';
-import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
-import {
-  hasEffects,
-  type InternalActor,
-  isMachineSnapshot,
-  originalMethodsOf,
-  RUNNING,
-  STOPPED,
-  startDeferredActor,
-} from './internals.ts';
+import { type ActionListener, asOfNow, placeAction, runAtOnce } from './custom-actions.ts';
+import { hasEffects, type InternalActor, isMachineSnapshot } from './internals.ts';
 import { thrownObjects } from './salvage.ts';
 import type { ActorTree } from './save.ts';
-import { type ActorDelivery, type HostedTimer, UndoableScheduler } from './scheduler.ts';
+import { type HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { connectSuccessor, type Forward, type Successor } from './successor.ts';
 import { type DeferredEffect, isSnapshotEvent, StepTransaction } from './transaction.ts';
 import { inRealTime, withWallClock } from './wall-clock.ts';
@@ -32,11 +26,8 @@ import { shallowCopyOf } from './watched-object.ts';
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
 
-/**
- * Runs a machine and its children as XState's own actors, in steps that a host can store before their effects run, or
- * undo.
- */
-export class HostedActor implements Interceptor, ActorTree {
+/** Drives a machine and its children in steps that a host can store before their effects run, or undo. */
+export class HostedActor implements TreeDriver, ActorTree, Container, ActionListener {
   readonly root: InternalActor;
   readonly scheduler: UndoableScheduler;
   readonly keeper: ContextKeeper | undefined;
@@ -44,7 +35,7 @@ export class HostedActor implements Interceptor, ActorTree {
   readonly living = new Set<InternalActor>();
   unnamed: number;
   readonly #host: ActorHost;
-  /** The step that is being taken. XState computes the first snapshot while it constructs the actor. */
+  /** The step that is being taken. An actor computes its first snapshot while it is constructed. */
   #step: StepTransaction | undefined = new StepTransaction();
   /** Collects the events that deferred effects send while they run. */
   #sent: ActorDelivery[] | undefined;
@@ -62,16 +53,10 @@ export class HostedActor implements Interceptor, ActorTree {
     this.keeper = host.defersEffects ? new ContextKeeper(this, 'snapshot' in start, !!host.isShortLived) : undefined;
     this.unnamed = 'unnamed' in start ? start.unnamed : 0;
     const { input, snapshot } = start as { input?: unknown; snapshot?: Snapshot<unknown> };
-    const logger = (...args: unknown[]) => host.log(args);
-    const inspect = (event: InspectionEvent) => this.onInspection(event);
-    const options = snapshot ? { snapshot, id, logger, inspect } : { input, id, logger, inspect };
+    const system = new TreeSystem(this, this.scheduler);
+    setHost(system, host);
     const first = this.#step as StepTransaction;
-    const create = () => createActor(machine, options as never);
-    this.root = this.#run(first, machine, create) as unknown as InternalActor;
-    // Free the restored snapshots, which XState would otherwise keep for the lifetime of the actors.
-    for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
-    // The spread with which XState builds the options gives each of them a hidden class of its own. Copies share one.
-    for (const actor of this.living) actor.options = Object.assign({}, actor.options);
+    this.root = this.#run(first, machine, () => new TreeActor(machine, { id, input, snapshot }, system));
     this.#startFailure = first.failure;
     this.#step = undefined;
   }
@@ -82,7 +67,7 @@ export class HostedActor implements Interceptor, ActorTree {
 
   /** Whether the app's code has called `subscribe` or `on` of the root actor. */
   get isObserved(): boolean {
-    return this.root.observers.size > 0 || this.root.eventListeners.size > 0;
+    return this.root.subscribers?.isEmpty === false;
   }
 
   get timers(): readonly HostedTimer[] {
@@ -104,7 +89,7 @@ export class HostedActor implements Interceptor, ActorTree {
   /** The running actors with their parents, each after its parent. */
   started(): readonly (readonly [actor: InternalActor, parent: InternalActor | undefined])[] {
     const depthOf = ({ _parent }: InternalActor): number => (_parent ? 1 + depthOf(_parent) : 0);
-    const running = [...this.living].filter(({ mailbox }) => mailbox._active);
+    const running = [...this.living].filter(({ isOpen }) => isOpen);
     return running.sort((a, b) => depthOf(a) - depthOf(b)).map((actor) => [actor, actor._parent]);
   }
 
@@ -122,6 +107,11 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#skipsSnapshots = this.#host.restoresSilently === true;
     this.root.start();
     this.#skipsSnapshots = false;
+  }
+
+  /** Whether an actor belongs to this machine, and not to another system. */
+  has(actor: object): boolean {
+    return actor instanceof TreeActor && actor.system.driver === this;
   }
 
   /** The living actor that has these ids from the root. */
@@ -206,9 +196,9 @@ export class HostedActor implements Interceptor, ActorTree {
 
   /** Tells the host's inspection that the actors have stopped, without changing their snapshots. */
   reportEnd(): void {
-    const stop = { type: '@xstate.snapshot', rootId: this.root.sessionId, event: { type: 'xstate.stop' } } as const;
+    const stop = { type: '@xstate.snapshot', rootId: this.root.sessionId, event: STOP } as const;
     for (const actor of [...this.living].reverse())
-      this.#host.inspect({ ...stop, actorRef: actor, snapshot: actor._snapshot });
+      this.#host.inspect({ ...stop, actorRef: asRef(actor), snapshot: actor._snapshot });
   }
 
   /** Runs `work` as one step. */
@@ -236,34 +226,55 @@ export class HostedActor implements Interceptor, ActorTree {
     if (this.#skipsSnapshots && isSnapshotEvent(event)) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
     const isEffect =
-      !isInterceptedBy(target, this) || (this.#hasEffects(target) && (source !== target || !!this.#sent));
+      !this.has(target) || (this.#hasEffects(target) && (source !== target || !!this.#sent));
     if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => inRealTime(() => this.#deliver(delivery)) });
     else if (this.#sent) this.#sent.push(delivery);
     else this.#deliver(delivery);
   }
 
+  onCreate(actor: InternalActor): void {
+    const { unnamed } = this;
+    refuseXState6(actor.logic, 'The logic of a child');
+    if (this.keeper) actor.logic = containedLogic(actor.logic);
+    nameUnnamed(asRef(actor), () => ++this.unnamed);
+    this.living.add(actor);
+    this.#step?.onUndo(() => {
+      this.unnamed = unnamed;
+      actor.system._unregister(actor);
+      actor._stop();
+    });
+  }
+
+  stepsOf({ logic }: InternalActor): ActorSteps {
+    return stepsOf(logic);
+  }
+
+  onInitialised(actor: InternalActor): void {
+    if (this.keeper && !isMachineSnapshot(actor._snapshot)) actor._snapshot = this.keeper.reduced(actor, actor._snapshot);
+  }
+
   onStart(actor: InternalActor): void {
     if (this.isMuted || this.#step?.failure) return;
     this.#step?.touch(actor);
+    if (!hasEffects(actor)) return actor.begin();
     if (!this.#host.defersEffects || !this.#hasEffects(actor)) {
-      if (this.#step && hasEffects(actor)) this.#step.hasActed = true;
-      const start = () => originalMethodsOf(actor).start.call(actor);
-      return hasEffects(actor) ? inRealTime(start) : start();
+      if (this.#step) this.#step.hasActed = true;
+      return inRealTime(() => actor.begin());
     }
     if (actor._processingStatus === RUNNING) return;
-    // For the rest of the step, XState treats the actor as started.
+    // For the rest of the step, the actor counts as started.
     actor._processingStatus = RUNNING;
-    this.#effect({ actor, kind: 'start', run: () => inRealTime(() => startDeferredActor(actor)) });
+    this.#effect({ actor, kind: 'start', run: () => inRealTime(() => beginDeferred(actor)) });
   }
 
   onStop(actor: InternalActor): void {
     const step = this.#step;
-    if (!step && !this.isMuted) return this.#request(undefined, { type: 'xstate.stop' }, () => this.onStop(actor));
+    if (!step && !this.isMuted) return this.#request(undefined, STOP, () => this.onStop(actor));
     if (step?.failure && !this.isMuted) return;
     const run = () => {
       this.#step?.touch(actor);
       this.living.delete(actor);
-      originalMethodsOf(actor)._stop.call(actor);
+      actor.halt();
     };
     if (this.isMuted || actor._processingStatus !== RUNNING || !this.#hasEffects(actor)) run();
     else this.#effect({ actor, kind: 'other', run: () => inRealTime(run) });
@@ -273,12 +284,11 @@ export class HostedActor implements Interceptor, ActorTree {
   onUpdate(actor: InternalActor, snapshot: Snapshot<unknown>, event: EventObject): void {
     if (!actor._parent) {
       if (snapshot.status === 'error') return this.onError(actor, snapshot.error);
-      if (snapshot.status !== 'active') this.#step?.touchSubscribers(actor);
       this.#step?.snapshots.push(snapshot as AnyMachineSnapshot);
     }
     if (snapshot.status !== 'active') this.living.delete(actor);
     const own = this.keeper && !isMachineSnapshot(snapshot) ? this.keeper.reduced(actor, snapshot) : snapshot;
-    originalMethodsOf(actor).update.call(actor, own, event);
+    actor.update(own, event);
   }
 
   /** The error of a child goes to its parent. The root actor does not end, so that the step can be undone. */
@@ -286,25 +296,30 @@ export class HostedActor implements Interceptor, ActorTree {
     if (actor._parent) {
       if (typeof error === 'object' && error) thrownObjects.add(error);
       if (this.isMuted) this.#host.effectFailed?.(error);
-      // XState throws the error globally for each subscriber that has no handler for it.
-      if (this.#host.defersEffects)
-        for (const observer of actor.observers) if (!Object(observer).error) actor.observers.delete(observer);
       this.living.delete(actor);
-      return originalMethodsOf(actor)._error.call(actor, error);
+      // A subscriber without a handler must not end a process that holds other stored machines.
+      return actor.fail(error, !this.#host.defersEffects);
     }
-    actor.mailbox.clear();
+    actor.queue = undefined;
     if (this.#step) this.#step.failure ??= { error };
   }
 
-  onEmit(actor: InternalActor, event: EventObject, emit: (event: EventObject) => void): void {
+  onEmit(actor: InternalActor, event: EventObject): void {
     if (this.isMuted || actor._processingStatus === STOPPED) return;
-    if (!this.#step) return this.#request(actor, event, () => this.onEmit(actor, event, emit));
+    if (!this.#step) return this.#request(actor, event, () => this.onEmit(actor, event));
     this.#step.emitted.push({ event, isRoot: !actor._parent });
-    emit(event);
+    actor.subscribers?.emit(event);
   }
 
-  onAction(actor: InternalActor, run: () => void, copies: ActionCopies): void {
-    this.#effect({ actor, kind: 'action', run, copies });
+  prepareAction(actor: InternalActor, action: CalledAction): () => void {
+    const copies = this.keeper?.copies;
+    if (!copies) return () => runAtOnce(actor, action, this);
+    const run = placeAction(actor, action, copies, this);
+    return () => this.#effect({ actor, kind: 'action', run: asOfNow(actor, run, copies), copies });
+  }
+
+  onLog(values: readonly unknown[]): void {
+    this.#host.log(values);
   }
 
   /** Gives the call of a promise that the host holds its place among the step's effects. */
@@ -360,7 +375,7 @@ export class HostedActor implements Interceptor, ActorTree {
       return this.onError(this.root, new Error(`${this.root.id}: its actors answer each other without end`));
     const { system } = source ?? target;
     system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
-    if (!isInterceptedBy(target, this)) return target._send(event);
+    if (!this.has(target)) return target._send(event);
     this.scheduler.watchDeadlines(target);
     try {
       if (event === step.outsideEvent && source) event = eventForChild(this.snapshot.machine, target.logic, event);
@@ -383,25 +398,17 @@ export class HostedActor implements Interceptor, ActorTree {
     if (event.type === '@xstate.microstep' && step?.trigger?.target === actor)
       step.trigger.selected ??= event._transitions;
     if (event.type === '@xstate.microstep' && step && event._transitions[0]?.eventType === '') step.hasEventless = true;
-    if (event.type === '@xstate.actor') this.#adopt(actor);
-    else if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
+    if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
       assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);
     else if (step && event.type === '@xstate.action' && !this.keeper && !event.action.type.startsWith('xstate.'))
       step.hasActed = step.hasRunAction = true;
     this.#host.inspect(event);
   }
+}
 
-  #adopt(actor: InternalActor): void {
-    const { unnamed } = this;
-    if (!actor._parent) interceptSystem(actor.system, this);
-    if (!actor._parent) setHost(actor.system, this.#host);
-    interceptActor(actor, this.keeper);
-    nameUnnamed(actor as unknown as AnyActorRef, () => ++this.unnamed);
-    this.living.add(actor);
-    this.#step?.onUndo(() => {
-      this.unnamed = unnamed;
-      actor.system._unregister(actor);
-      actor._stop();
-    });
-  }
+/** If the same step has stopped the actor, its `systemId` is not registered, because another actor may have it now. */
+function beginDeferred(actor: InternalActor): void {
+  if (actor.systemId && actor.system.get(actor.systemId) !== actor) actor.systemId = undefined;
+  actor._processingStatus = NOT_STARTED;
+  actor.begin();
 }

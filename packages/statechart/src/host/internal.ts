@@ -7,7 +7,6 @@ export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
 export { chartShapeOf, checkShape, childMachinesOf, shapeCommand } from './check-shape.ts';
 export { schemasOf } from './child-schemas.ts';
-export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { withDefaults, without as withoutPaths } from './context-parts.ts';
 export { copyData } from './copy-data.ts';
@@ -22,7 +21,6 @@ export { describeStoredNaN } from './fit-numbers.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { isInterceptedBy } from './interception.ts';
 export {
   DELIVER,
   hasEffects,

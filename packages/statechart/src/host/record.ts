@@ -1,6 +1,9 @@
 import type { AnyStateMachine, EventObject, StateValue } from 'xstate';
 import { SynodError } from '../errors.ts';
+import { AFTER_TIMER_PREFIX } from '../tree/actions.ts';
 import type { ValueTraits } from './traits.ts';
+
+export { AFTER_TIMER_PREFIX };
 
 // The storage format of an actor: XState's persisted snapshot, plus timers and the data that migrations need.
 
@@ -135,9 +138,6 @@ export interface TimerRecord {
 }
 
 export type MachineStateNode = AnyStateMachine['root'];
-
-/** The prefix of the ids and event types of `after` timers. The delay and the state's id follow it. */
-export const AFTER_TIMER_PREFIX = 'xstate.after.';
 
 /** A restore would lose or misread a value, whatever that value is. */
 export class UnconvertedError extends Error {}

@@ -340,7 +340,7 @@ class Restoration implements RestoreResult {
       if (id !== undefined) child.id = child._actorScope.id = id;
       if (!unlisted) continue;
       delete children[key];
-      if (status === 'active') actor._actorScope.defer(() => child.start());
+      if (status === 'active') actor.defer(() => child.start());
     }
   }
 

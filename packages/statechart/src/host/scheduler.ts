@@ -1,5 +1,6 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { type DueAt, dueAtOf } from '../deadline.ts';
+import type { ActorDelivery, TreeScheduler } from '../tree/system.ts';
 import { followDeadline, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
 import { delayLabelOf, implementationOf, isSchedule, LONG_AGO_MS, type Timing, timingAt, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
@@ -7,13 +8,6 @@ import type { FiredTimes, TimerRecord } from './record.ts';
 import { SchedulePositions } from './schedule-positions.ts';
 import type { StepTransaction } from './transaction.ts';
 import { withWallClock } from './wall-clock.ts';
-
-/** An event on its way to an actor of a machine. */
-export interface ActorDelivery {
-  readonly source: InternalActor | undefined;
-  readonly target: InternalActor;
-  readonly event: EventObject;
-}
 
 /** A delayed event. */
 export interface HostedTimer extends ActorDelivery, Timing {
@@ -51,11 +45,14 @@ const keyOf = (source: InternalActor, id: string): string => `${source.sessionId
 
 const contextOf = (actor: InternalActor): unknown => Object(actor._snapshot).context;
 
+/** As for `setTimeout`, a negative length and NaN count as 0. */
+const timingOfLength = (ms: number): Timing => ({ delayMs: Math.max(0, ms || 0), dueAt: 0 });
+
 const placeOf = (timer: HostedTimer): string | HostedTimer =>
   timer.id === undefined || timer.isReplaced ? timer : keyOf(timer.source, timer.id);
 
-/** Replaces XState's scheduler. It has the same rules, but it can list all timers, and undo the changes of a step. */
-export class UndoableScheduler {
+/** Has the rules of XState's scheduler, but it can list all timers, and undo the changes of a step. */
+export class UndoableScheduler implements TreeScheduler<Timing> {
   fired: FiredTimes | undefined;
   /** Created when the first timer of a schedule ends. */
   positions: SchedulePositions | undefined;
@@ -104,14 +101,18 @@ export class UndoableScheduler {
     return { _scheduledEvents: Object.fromEntries(entries) };
   }
 
-  /** A host that stores its actor refuses invalid delays. Other hosts leave all but deadlines to XState. */
-  computes(machine: AnyStateMachine, delay: unknown): boolean {
-    return this.#host.defersEffects || !!dueAtOf(implementationOf(machine, delay));
-  }
-
-  /** Computes a delay that starts now, if there is one. @throws SynodError `DELAY_INVALID`. */
+  /**
+   * Computes a delay that starts now, if there is one. A tree that is stored refuses an invalid delay. Any other has
+   * XState's rule for all but deadlines: an event whose delay is no number is not delayed.
+   * @throws SynodError `DELAY_INVALID`.
+   */
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): Timing | undefined {
-    const until = dueAtOf(implementationOf(machine, delay));
+    const given = implementationOf(machine, delay);
+    const until = dueAtOf(given);
+    if (!until && !this.#host.defersEffects) {
+      const length: unknown = typeof given === 'function' ? given(...args) : given;
+      return typeof length === 'number' ? timingOfLength(length) : undefined;
+    }
     const now = this.#host.wallTime();
     const compute = () => timingOf(machine, delay, args, isAfter, now, this.fired?.schedule);
     // The cron library reads the clock without need, and `checkUpgrade` cannot compare a step that does.
@@ -156,14 +157,17 @@ export class UndoableScheduler {
     this.positions.advance(source, schedule, time, this.transaction);
   }
 
-  /** XState calls this for the delays that it has computed. */
-  schedule(source: InternalActor, target: InternalActor, event: EventObject, delay: number, id?: string): void {
-    // As for `setTimeout`, a negative delay and NaN count as 0.
-    const delayMs = Math.max(0, delay || 0);
-    this.set(source, target, event, { delayMs, dueAt: 0 }, id);
+  start({ source, target, event }: ActorDelivery, timing: Timing, id: string | undefined, context: unknown): void {
+    const timer = this.#set(source as InternalActor, target, event, timing, id);
+    // A deadline follows the later assignments of its step.
+    if (context !== contextOf(timer.source)) this.#watch(timer, context);
   }
 
-  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): HostedTimer {
+  schedule(source: InternalActor, target: InternalActor, event: EventObject, delay: number, id?: string): void {
+    this.#set(source, target, event, timingOfLength(delay), id);
+  }
+
+  #set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): HostedTimer {
     const { delayMs, isDeadline, time, schedule, deadline, startedAt } = timing;
     if (time !== undefined && delayMs === 0) this.#checkDeadline(event, time);
     if (schedule !== undefined) this.#checkSingleUse(source, schedule);
@@ -194,11 +198,6 @@ export class UndoableScheduler {
   watchDeadlines(actor: InternalActor): void {
     if (this.#deadlines === 0) return;
     for (const { timer } of this.#armed.values()) if (timer.source === actor) this.#watch(timer, contextOf(actor));
-  }
-
-  /** A deadline that has started with `context` follows the later assignments of its step. */
-  watchStarted(timer: HostedTimer, context: unknown): void {
-    if (context !== contextOf(timer.source)) this.#watch(timer, context);
   }
 
   #watch(timer: HostedTimer, context: unknown): void {
@@ -288,7 +287,7 @@ export class UndoableScheduler {
     const own = snapshot._nodes.flatMap(({ after }) => after).find(({ eventType }) => eventType === id);
     if (!own || snapshot.status !== 'active' || !isSchedule(snapshot.machine, own.delay)) return;
     const args = { context: snapshot.context, event, self: source, system: source.system };
-    this.set(source, source, timer.event, this.timingOf(snapshot.machine, own.delay, [args], true) as Timing, id);
+    this.#set(source, source, timer.event, this.timingOf(snapshot.machine, own.delay, [args], true) as Timing, id);
   }
 
   /** Reports a schedule with `catchUp` that has two timers at once, because they share one position. */

@@ -56,6 +56,6 @@ export function finishState(actor: InternalActor, state: MachineStateNode, step:
   const output =
     typeof given === 'function' ? given({ context: snapshot.context, event, self: actor } as never) : given;
   step.touch(actor);
-  for (const child of Object.values(snapshot.children)) actor._actorScope.stopChild(child as never);
-  actor.update({ ...snapshot, status: 'done', output } as never, event);
+  for (const child of Object.values(snapshot.children)) (child as unknown as InternalActor)._stop();
+  actor.system.driver.onUpdate(actor, { ...snapshot, status: 'done', output } as never, event);
 }

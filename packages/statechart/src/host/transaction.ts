@@ -1,14 +1,14 @@
 import type { AnyMachineSnapshot, AnyTransitionDefinition, EventObject, Snapshot } from 'xstate';
 import { unusedMessageError, watchMessages } from '../returned-action.ts';
+import { RUNNING } from '../tree/actor.ts';
 import type { ActionCopies } from './action-copies.ts';
 import { isHostedPromise } from './contained-logic.ts';
-import { hasEffects, type InternalActor, originalMethodsOf, RUNNING } from './internals.ts';
+import { hasEffects, type InternalActor } from './internals.ts';
 
 interface Before {
   readonly snapshot: Snapshot<unknown>;
   readonly status: number;
-  observers: Set<unknown> | undefined;
-  listeners: Map<string, unknown> | undefined;
+  readonly subscribers: InternalActor['subscribers'];
 }
 
 /** A side effect that waits until its step is stored. */
@@ -112,7 +112,7 @@ export class StepTransaction {
       if (outer) outer.sent ??= [];
       (outer?.sent ?? this.triggers).push(this.trigger);
     }
-    originalMethodsOf(target)._send.call(target, event);
+    target.receive(event);
     this.trigger = outer;
   }
 
@@ -172,23 +172,14 @@ export class StepTransaction {
   /** Ends an actor with an error. */
   crash(actor: InternalActor, error: unknown): void {
     this.touch(actor);
-    actor._snapshot = { ...actor._snapshot, status: 'error', error, output: undefined };
-    actor._error(error);
+    actor.crash(error);
   }
 
   /** Remembers the state of an actor. Call it before the actor changes. */
   touch(actor: InternalActor): void {
     if (this.#before.has(actor)) return;
-    const { _snapshot: snapshot, _processingStatus: status } = actor;
-    this.#before.set(actor, { snapshot, status, observers: undefined, listeners: undefined });
-    if (actor._parent) this.touchSubscribers(actor);
-  }
-
-  /** Remembers the subscribers that XState removes when an actor ends. For the root actor, `touch` does not do this. */
-  touchSubscribers(actor: InternalActor): void {
-    const before = this.#before.get(actor);
-    if (before && actor.observers.size > 0) before.observers = new Set(actor.observers);
-    if (before && actor.eventListeners.size > 0) before.listeners = new Map(actor.eventListeners);
+    const { _snapshot: snapshot, _processingStatus: status, subscribers } = actor;
+    this.#before.set(actor, { snapshot, status, subscribers });
   }
 
   onUndo(undo: () => void): void {
@@ -207,17 +198,16 @@ export class StepTransaction {
   undo(living: Set<InternalActor>): readonly InternalActor[] {
     for (const undo of this.#undos.toReversed()) undo();
     const stopped: InternalActor[] = [];
-    for (const [actor, { snapshot, status, observers, listeners }] of this.#before) {
+    for (const [actor, { snapshot, status, subscribers }] of this.#before) {
       if (status !== RUNNING) continue;
       if (actor._snapshot.status === 'stopped' && hasEffects(actor)) stopped.push(actor);
       actor._snapshot = snapshot;
-      actor._deferred.length = 0;
+      actor.deferred = undefined;
       living.add(actor);
       if (actor._processingStatus === RUNNING) continue;
       actor._processingStatus = RUNNING;
-      actor.mailbox.start();
-      if (observers) actor.observers = observers;
-      if (listeners) actor.eventListeners = listeners;
+      actor.isOpen = true;
+      actor.subscribers = subscribers;
     }
     return stopped;
   }

@@ -1,5 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { guardName, type TransitionRef, transitionRefs } from '../chart.ts';
+import { isAdapted } from '../plain-actor.ts';
 import type { GuardExplainer } from './guards.ts';
 import { builtInGuard, type ConditionResult, evaluateLiveGuard, guardTypeOf } from './live-guard.ts';
 
@@ -28,15 +29,18 @@ const hooked = new WeakMap<AnyStateMachine, GuardHooks>();
 
 /** Reports the guards of an actor's next steps. Returns a function that ends the reports. */
 export function listenToGuards(machine: AnyStateMachine, actor: object, listener: StepListener): () => void {
+  // The compiled steps of a tree's actor report their guards themselves.
+  if ('guardListeners' in actor && !isAdapted(machine)) {
+    const own = new Set(actor.guardListeners as Set<StepListener> | undefined).add(listener);
+    Object.assign(actor, { guardListeners: own });
+    return () => (actor.guardListeners as Set<StepListener>).delete(listener);
+  }
   const hooks = hooked.get(machine) ?? new GuardHooks(machine);
   hooked.set(machine, hooks);
   const listeners = hooks.byActor.get(actor) ?? new Set();
   hooks.byActor.set(actor, listeners.add(listener));
   return () => listeners.delete(listener);
 }
-
-export const hasGuardListener = (machine: AnyStateMachine, actor: object): boolean =>
-  !!hooked.get(machine)?.byActor.get(actor)?.size;
 
 /**
  * Wraps a machine's `transition` and `getTransitionData`, because XState reports no guards. The guards themselves are

@@ -1,0 +1,112 @@
+// The steps of the machines in a tree. They are compiled, so nothing of the app's machine has to be replaced in order
+// to see its assignments, guards and delays.
+
+import type { AnyActorLogic, AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { initialSnapshotOf } from '../compile/compile.ts';
+import { ConfigurationCache } from '../compile/configurations.ts';
+import type { MergesContexts } from '../compile/contexts.ts';
+import { Macrostep } from '../compile/macrostep.ts';
+import { SynodError } from '../errors.ts';
+import { isMachine } from '../open/functions.ts';
+import { isAdapted } from '../plain-actor.ts';
+import { replaceProperty } from '../replace-property.ts';
+import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
+import { synchronous } from '../returned-promise.ts';
+import { logicNamed, TREE_ACTORS } from './actions.ts';
+import { type ActorOptions, type ActorSteps, asRef, TreeActor } from './actor.ts';
+import { traceGuards } from './guard-trace.ts';
+import type { ContextOwner, TreeSystem } from './system.ts';
+
+const keeperOf = (scope: AnyActorScope | undefined): ContextOwner | undefined =>
+  (scope?.system as unknown as TreeSystem).driver.keeper;
+
+const CONTEXTS: MergesContexts = {
+  // XState gives the same initial context to all actors of a machine, so one could change it for all later ones.
+  initial: (context, scope) => keeperOf(scope)?.adopt(context) ?? context,
+
+  // Unlike the faster `ContextMerger`, this keeps the fields with symbols as keys.
+  merge(before, change, scope) {
+    const keeper = keeperOf(scope);
+    const context = Object.assign({ ...before }, keeper ? synchronous(change, 'An assign') : change);
+    keeper?.assigned(before, context);
+    return context;
+  },
+
+  collected(returned, enqueued, { machine, live }) {
+    const keeper = keeperOf(live);
+    if (!keeper) return;
+    keeper.noteCode();
+    if (!synchronous(returned, 'The function of enqueueActions')) return;
+    if (!isReturnedAction([returned].flat().filter((each) => !enqueued.includes(each)))) return;
+    throw new SynodError('ACTION_RETURNED', describeReturnedAction('enqueueActions', machine.id, 'pass it to enqueue()'));
+  },
+};
+
+/** A persisted snapshot whose context has no references to children. A host links those itself. */
+type Persisted = Omit<AnyMachineSnapshot, 'children'> & {
+  readonly children: Readonly<Record<string, ActorOptions & { readonly src: string }>>;
+};
+
+function compiledSteps(machine: AnyStateMachine): ActorSteps {
+  const configurations = new ConfigurationCache(machine, TREE_ACTORS, CONTEXTS);
+  return {
+    getInitialSnapshot: (scope, input) => initialSnapshotOf(configurations, scope, input),
+
+    transition(snapshot: AnyMachineSnapshot, event: EventObject, live: AnyActorScope) {
+      const { self, system } = live;
+      const macrostep = new Macrostep(configurations, snapshot, configurations.at(snapshot), event, { self, system, live });
+      const { guardListeners } = self as unknown as TreeActor;
+      return guardListeners?.size ? traceGuards(macrostep, guardListeners) : macrostep.run();
+    },
+
+    restoreSnapshot(given, scope) {
+      const { value, status, output, error, context, historyValue, children: stored } = given as unknown as Persisted;
+      const parent = scope.self as unknown as TreeActor;
+      const children: AnyMachineSnapshot['children'] = {};
+      for (const [id, { src, snapshot, systemId, syncSnapshot }] of Object.entries(stored)) {
+        const logic = logicNamed(machine, src);
+        const options = { id, src, parent, snapshot, systemId, syncSnapshot };
+        if (logic) children[id] = asRef(new TreeActor(logic, options, parent.system));
+      }
+      const held = { status, output, error, context, children, historyValue: historyValue as never };
+      return configurations.snapshot(configurations.ofValue(value), held);
+    },
+  };
+}
+
+/**
+ * The steps of a logic such as `{ ...machine, transition(…) { log(…); return machine.transition(…); } }`.
+ * While a function of the wrapper runs, its first call of the machine's own takes the compiled step.
+ */
+function wrappedSteps(wrapper: AnyStateMachine, machine: AnyStateMachine): ActorSteps {
+  const through = (name: keyof ActorSteps) => {
+    const compiled = stepsOf(machine)[name] as (...args: unknown[]) => unknown;
+    if (wrapper[name] === machine[name]) return compiled;
+    return (...args: unknown[]) => {
+      const restore = replaceProperty(machine, name, (...own: unknown[]) => {
+        restore();
+        return compiled(...own);
+      });
+      try {
+        return Reflect.apply(wrapper[name], wrapper, args);
+      } finally {
+        restore();
+      }
+    };
+  };
+  const names = ['transition', 'getInitialSnapshot', 'restoreSnapshot'] as const;
+  return Object.fromEntries(names.map((name) => [name, through(name)])) as unknown as ActorSteps;
+}
+
+const known = new WeakMap<AnyActorLogic, ActorSteps>();
+
+/** Any logic but a machine takes its own steps, and so does the machine of a protocol. */
+export function stepsOf(logic: AnyActorLogic): ActorSteps {
+  let steps = known.get(logic);
+  if (steps) return steps;
+  if (!isMachine(logic) || isAdapted(logic)) return logic;
+  const { machine } = logic.root;
+  steps = machine === logic ? compiledSteps(machine) : wrappedSteps(logic, machine);
+  known.set(logic, steps);
+  return steps;
+}
