@@ -40,9 +40,11 @@ export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArgume
     const { self, system, context } = Object(args);
     // Of XState's clocks, only `SimulatedClock` has this method.
     if (self?.clock?.increment) warnOnce('CLOCK_UNSUPPORTED', SIMULATED_CLOCK);
-    correctTimers(system?.scheduler);
+    // The scheduler of a tree computes its timers itself.
+    const isPlain = !!system?.scheduler && !system.scheduler.timingOf;
+    if (isPlain) correctTimers(system.scheduler);
     const delayMs = timeLeft(args);
-    const follow = system?.[FOLLOW_NEXT_TIMER] ?? (system?.scheduler && !system.scheduler.timingOf && followNextTimer);
+    const follow = system?.[FOLLOW_NEXT_TIMER] ?? (isPlain && followNextTimer);
     if (follow && !dueAt.isSchedule) follow({ delay, until: dueAt, self, startedAt: Date.now() }, context, delayMs);
     return delayMs;
   };

@@ -10,8 +10,6 @@ export interface Dialect {
   readonly catchesStartErrors: boolean;
   /** A child's error that no transition handles stops the other children. */
   readonly stopsChildrenOnError: boolean;
-  /** Stopping a child also frees the system ids of its descendants at once. */
-  readonly freesNestedSystemIds: boolean;
   /** The history state of a parallel state enters all regions if it remembers nothing and has no default target. */
   readonly entersRegionsWithoutHistory: boolean;
 }
@@ -68,7 +66,6 @@ function probe(Machine: MachineClass): Dialect {
     triesWildcardsAfterRefusal: refusing.resolveState({ value: {}, context: {} }).can({ type: 'GO' }),
     catchesStartErrors,
     stopsChildrenOnError: freedBy('xstate.error.actor.other') > 0,
-    freesNestedSystemIds: freedBy('xstate.stop') > 1,
     entersRegionsWithoutHistory: returned.value !== 'a',
   };
 }

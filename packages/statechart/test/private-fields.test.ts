@@ -24,7 +24,7 @@ import {
 } from 'xstate';
 import { isIdle } from '../src/actor.ts';
 import { hookActorConstructor } from '../src/actor-hooks.ts';
-import { PureActorSystem } from '../src/open/system.ts';
+import { TreeSystem } from '../src/tree/system.ts';
 
 // The undocumented XState fields that this package uses. If a new XState version fails here, update this package.
 //
@@ -32,9 +32,8 @@ import { PureActorSystem } from '../src/open/system.ts';
 // - A pure step returns actions as data, with `params` resolved. A timer is `xstate.raise { event, id, delay }`, and
 //   its cancellation is `xstate.cancel { sendId }`. An immediate `raise` is listed although the step has consumed it.
 //   `emit` is `xstate.emit { event }`; `assign` is not listed. Interpret these actions; never call `exec`.
-// - A `raise` whose delay is no number is immediate, and looks like one without a delay. So `host/delays.ts` wraps
-//   `resolve` and `execute` of a hosted machine's delayed actions. Under `createActor`, the wrappers only call the
-//   originals.
+// - A `raise` whose delay is no number is immediate, and looks like one without a delay. So a tree computes
+//   its delays itself.
 // - `transition()` calls the context factory again with `input: undefined`, and swallows what it throws.
 // - In a pure step, `sendTo(({ system }) => system.get('x'))` sends to the actor itself without a warning; a string
 //   target outside of `snapshot.children` throws. Therefore protocols use no `sendTo`, `invoke`, `spawn` or actor
@@ -144,25 +143,15 @@ const FIELDS: readonly PrivateField[] = [
       expect(heard).toEqual([{ type: 'RING' }]);
     },
   },
-  ...[
-    '_bookId',
-    '_clock',
-    '_logger',
-    '_register',
-    '_relay',
-    '_sendInspectionEvent',
-    '_set',
-    '_snapshot',
-    '_unregister',
-  ].map((name, _, all) => ({
+  ...['_bookId', '_logger', '_relay', '_sendInspectionEvent', '_set', '_unregister'].map((name) => ({
     name,
     of: 'an actor system',
-    need: 'implementing a replacement system',
+    need: "running XState's own actions and logic in a tree",
     check: () => {
-      const { scheduler, ...system } = started().actor.system;
-      expect(Object.keys(system)).toEqual(expect.arrayContaining([...all]));
-      const same = <T>(machine: T) => machine;
-      expect(Object.keys(new PureActorSystem(false, same, same).system).sort()).toEqual(Object.keys(system).sort());
+      const tree = new TreeSystem({} as never, {} as never);
+      const { _clock, _register, _snapshot, start, ...system } = started().actor.system;
+      expect(system).toHaveProperty(name);
+      expect(Object.keys(system).filter((key) => !(key in tree))).toEqual([]);
     },
   })),
   {

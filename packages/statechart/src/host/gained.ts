@@ -1,7 +1,6 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { describeError } from '../errors.ts';
 import { logicNamed } from '../tree/actions.ts';
-import { TreeActor } from '../tree/actor.ts';
 import { UNKNOWN_EVENT } from '../waiting-deadline.ts';
 import { type Timing, timingOf } from './delays.ts';
 import type { ActiveInvoke } from './fit-children.ts';
@@ -57,7 +56,7 @@ export function addChild(parent: InternalActor, { definition }: ActiveInvoke): v
   const logic = logicNamed(snapshot.machine, src);
   if (!logic) throw new Error(`the machine has no logic "${src}"`);
   const input: unknown = typeof given === 'function' ? given(argumentsOf(parent) as never) : given;
-  const child = new TreeActor(logic, { id, src, parent, input, systemId, syncSnapshot: !!onSnapshot }, parent.system);
+  const child = parent.system.createActor(logic, { id, src, parent, input, systemId, syncSnapshot: !!onSnapshot });
   parent._snapshot = { ...snapshot, children: { ...snapshot.children, [id]: child } } as AnyMachineSnapshot;
   // XState does not start a child that is immediately done or failed, but its parent must still be notified.
   if (child._snapshot.status !== 'active') parent.defer(() => child.start());

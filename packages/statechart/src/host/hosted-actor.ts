@@ -56,7 +56,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     const system = new TreeSystem(this, this.scheduler);
     setHost(system, host);
     const first = this.#step as StepTransaction;
-    this.root = this.#run(first, machine, () => new TreeActor(machine, { id, input, snapshot }, system));
+    this.root = this.#run(first, machine, () => system.createActor(machine, { id, input, snapshot }));
     this.#startFailure = first.failure;
     this.#step = undefined;
   }
@@ -312,7 +312,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
   }
 
   prepareAction(actor: InternalActor, action: CalledAction): () => void {
-    const copies = this.keeper?.copies;
+    const copies = action.exec && this.keeper?.copies;
     if (!copies) return () => runAtOnce(actor, action, this);
     const run = placeAction(actor, action, copies, this);
     return () => this.#effect({ actor, kind: 'action', run: asOfNow(actor, run, copies), copies });

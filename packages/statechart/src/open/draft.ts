@@ -1,11 +1,9 @@
-import type { AnyStateMachine, Snapshot } from 'xstate';
+import type { AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { pathOf } from '../actor.ts';
 import { assert } from '../assert.ts';
-import { dialectOf } from '../dialect.ts';
 import { markPunctual } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
-import { followDeadline } from '../waiting-deadline.ts';
-import type { TimerRequest } from './actions.ts';
+import { followDeadline, type WaitingDeadline } from '../waiting-deadline.ts';
 import { delayInvalidError, systemIdTakenError } from './failures.ts';
 import { logicKindOf } from './logic.ts';
 import {
@@ -19,6 +17,16 @@ import { withFirstTimerFired, withoutTimersOf, withTimeElapsed, withTimerAdded, 
 
 const WAITING: Snapshot<unknown> = { status: 'active', output: undefined, error: undefined };
 const STOPPED: Snapshot<unknown> = { status: 'stopped', output: undefined, error: undefined };
+
+/** A timer that a machine sets. */
+interface TimerRequest {
+  readonly target: PureActorRef;
+  readonly event: EventObject;
+  readonly delay: number;
+  /** Undefined if the chart gives the timer no id. */
+  readonly id: string | undefined;
+  readonly waiting: WaitingDeadline | undefined;
+}
 
 /** A copy-on-write draft of the actors and timers during a step. */
 export class ActorTreeDraft {
@@ -128,15 +136,10 @@ export class ActorTreeDraft {
       });
   }
 
-  /** Cancels a finished actor's timers and frees its system id. Its snapshot stays until its parent removes it. */
-  end(ref: PureActorRef): void {
-    this.#timers = withoutTimersOf(this.#timers, ref);
-    this.unregister(ref);
-  }
-
   /** Removes an actor and its descendants, and returns them. */
   remove(ref: PureActorRef): readonly PureActorRef[] {
-    this.end(ref);
+    this.cancelAll(ref);
+    this.unregister(ref);
     if (this.#removed) {
       const last = this.snapshotOf(ref);
       const stopped = last.status === 'active' ? ({ ...last, status: 'stopped' } as PureActorState['snapshot']) : last;
@@ -168,14 +171,6 @@ export class ActorTreeDraft {
 
   unregister(ref: PureActorRef): void {
     for (const [id, holder] of this.#systemIds) if (holder === ref) this.#ownSystemIds.delete(id);
-  }
-
-  /** Frees the system ids that XState frees as soon as an action stops an actor. */
-  unregisterStopped(ref: PureActorRef): void {
-    this.unregister(ref);
-    if (this.#systemIds.size === 0 || !dialectOf(this.root.ref.logic as AnyStateMachine).freesNestedSystemIds) return;
-    for (const child of Object.values<PureActorRef>(Object(this.snapshotOf(ref)).children ?? {}))
-      this.unregisterStopped(child);
   }
 
   // --- Time ----------------------------------------------------------------------------------------------------------
@@ -211,6 +206,10 @@ export class ActorTreeDraft {
 
   cancel(source: PureActorRef, id: string): void {
     this.#timers = withTimerCancelled(this.#timers, source, id);
+  }
+
+  cancelAll(source: PureActorRef): void {
+    this.#timers = withoutTimersOf(this.#timers, source);
   }
 
   /** Removes and returns a timer, without advancing time. */

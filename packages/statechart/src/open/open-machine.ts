@@ -2,10 +2,9 @@ import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { enterStep, leaveStep } from '../ambient/within.ts';
 import { assert } from '../assert.ts';
 import { checkXState } from '../check-xstate.ts';
-import { compileLogic } from '../compile/compile.ts';
 import { isSynodError } from '../errors.ts';
 import { checkSupported } from '../supported.ts';
-import type { MachineCompiler, PrepareMachine } from './instrumented.ts';
+import type { PrepareMachine } from './instrumented.ts';
 import type { ActorTreeState, PureStepInput, PureStepResult, WholeAppOptions } from './open-world.ts';
 import { StepExecution } from './run.ts';
 import type { StartingPoint } from './starting-point.ts';
@@ -40,8 +39,6 @@ const EMPTY: ActorTreeState = {
 export interface PureMachineOptions {
   /** Set this for a protocol's machine, whose timer events need a timestamp. They get `at: 0`. Default false. */
   readonly hosted?: boolean;
-  /** Creates the logic that runs a machine. Default: `compileLogic`. */
-  readonly compile?: MachineCompiler;
   /** Transforms the machine and each child machine before it runs. */
   readonly prepare?: PrepareMachine;
   readonly wholeApp?: WholeAppOptions;
@@ -52,17 +49,16 @@ export function createPureMachine(
   machine: AnyStateMachine,
   {
     hosted = false,
-    compile = compileLogic as MachineCompiler,
     prepare = (each) => each,
     wholeApp,
   }: PureMachineOptions = {},
 ): PureMachine {
   checkXState();
   checkSupported(machine);
-  const system = new PureActorSystem(hosted, compile, prepare, wholeApp);
+  const shared = new PureActorSystem(hosted, prepare, wholeApp);
   const once = (world: ActorTreeState, work: (run: StepExecution) => void): PureStepResult => {
-    const current = new StepExecution(system, world);
-    system.run = current;
+    const current = new StepExecution(shared, world);
+    shared.system.drive(current);
     // Protocols read neither the clock nor random numbers, so they need no patched globals.
     const outer = hosted ? undefined : enterStep(current);
     try {
@@ -70,7 +66,7 @@ export function createPureMachine(
       return current.finish();
     } finally {
       if (!hosted) leaveStep(outer);
-      system.run = undefined;
+      shared.system.drive();
     }
   };
   const run = (world: ActorTreeState, work: (run: StepExecution) => void): PureStepResult => {
@@ -78,7 +74,7 @@ export function createPureMachine(
       return once(world, work);
     } catch (error) {
       // Tracking error locations is slow, so enable it at the first error and repeat the step.
-      if (!isSynodError(error) || !system.trackLocations()) throw error;
+      if (!isSynodError(error) || !shared.trackLocations()) throw error;
       once(world, work);
       throw error;
     }

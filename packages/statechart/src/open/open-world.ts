@@ -5,7 +5,7 @@ import type { WaitingDeadline } from '../waiting-deadline.ts';
 import type { DecisionCall } from './decisions.ts';
 import type { LogicKind } from './logic.ts';
 
-/** An XState reference to the root machine or a descendant. XState never starts it. */
+/** A reference to the root machine or a descendant. Its state is in an `ActorTreeState`. */
 export type PureActorRef = AnyActorRef & {
   readonly logic: AnyActorLogic;
   readonly _parent?: PureActorRef;

@@ -1,49 +1,61 @@
-import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } from '../actor.ts';
 import { VirtualEnvironment } from '../ambient/environment.ts';
 import { assert } from '../assert.ts';
 import type { SynodError } from '../errors.ts';
-import { type ComputedDeadline, isNamedIn, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
-import type { CalledAction } from '../with-executor.ts';
-import { type ActionHost, performAction, type TimerRequest } from './actions.ts';
+import { takenTransitionsOf } from '../inspection.ts';
+import { checkSupported } from '../supported.ts';
+import { type ActorSteps, type CalledAction, STOP, type TreeActor } from '../tree/actor.ts';
+import type { ActorDelivery, TreeDriver } from '../tree/system.ts';
 import { ActorTreeDraft } from './draft.ts';
-import { eventLoopError, handlesErrorOf, isUserCodeError, MAX_EVENTS_PER_INSTANT, wildcardError } from './failures.ts';
+import {
+  eventLoopError,
+  handlesErrorOf,
+  isUserCodeError,
+  MAX_EVENTS_PER_INSTANT,
+  notAnActorError,
+  wildcardError,
+} from './failures.ts';
 import { dueEventOf } from './hosted.ts';
-import type { ActorTreeState, PureActorRef, PureActorState, PureStepInput, PureStepResult } from './open-world.ts';
+import type { ActorTreeState, PureActorState, PureStepInput, PureStepResult } from './open-world.ts';
 import type { InternedOutcomes } from './outcomes.ts';
+import { actorOf, loadActor, refOf } from './pure-actor.ts';
 import { machinePlaceOf, PureStepRecorder } from './record.ts';
-import { createRootRef, type SharedStepState } from './shared-state.ts';
+import type { SharedStepState } from './shared-state.ts';
 import { silenced } from './silenced.ts';
 import { firstSnapshot, type StartingPoint } from './starting-point.ts';
-import { ActorWorkQueue } from './work-queue.ts';
 
 /** XState removes the input from the snapshot of an actor that has ended. */
 const NO_INPUT = { input: undefined };
 
+/** The event of a change that the step's input makes to a promise or an observable. */
+const SETTLED: EventObject = { type: 'xstate.settled' };
+
 type State = PureActorState['snapshot'];
 
 /**
- * Executes one step of a `PureMachine` until all actors are idle, in the same order as XState 5.33 (checked by
- * packages/testgen/test/world). It never modifies the previous state.
+ * Drives one step of a `PureMachine` until all actors are idle. It loads the actors from the previous state, and
+ * writes their changes into a draft of the next one. It records effects in place of running them.
  */
-export class StepExecution implements ActionHost {
-  readonly #shared: SharedStepState<StepExecution>;
+export class StepExecution implements TreeDriver {
+  readonly keeper = undefined;
+  readonly #shared: SharedStepState;
   readonly draft: ActorTreeDraft;
   /** The number of earlier steps that used random numbers. */
   readonly #drawn: number;
   #environment: VirtualEnvironment | undefined;
-  readonly #queues = new Map<PureActorRef, ActorWorkQueue>();
   #events = 0;
   #from: StartingPoint | undefined;
-  /** The deadline of the next action. */
-  #nextDeadline: WaitingDeadline | undefined;
+  /** The errors of the machines that have thrown, with their places in the chart. */
+  #failures: Map<TreeActor, SynodError> | undefined;
   readonly #record: PureStepRecorder;
 
-  constructor(shared: SharedStepState<StepExecution>, world: ActorTreeState) {
+  constructor(shared: SharedStepState, world: ActorTreeState) {
     this.#shared = shared;
     this.draft = new ActorTreeDraft(world);
     this.#drawn = world.drawn;
     this.#record = new PureStepRecorder(shared);
+    for (const state of world.actors.values()) loadActor(state);
   }
 
   get environment(): VirtualEnvironment {
@@ -56,260 +68,178 @@ export class StepExecution implements ActionHost {
   }
 
   start(machine: AnyStateMachine, input: unknown, from?: StartingPoint): void {
+    const { system, wholeApp } = this.#shared;
     this.#from = from;
-    const tellParent = (event: EventObject) => this.#shared.current.#record.told({ path: PARENT, event });
-    const ref = createRootRef(this.#shared, machine, input, tellParent);
-    this.adopt(ref);
-    this.#initialise(ref);
-    this.begin(ref);
+    const tell = (event: EventObject) => (system.driver as StepExecution).#record.told({ path: PARENT, event });
+    const parent = new ParentStandIn(tell) as unknown as TreeActor;
+    system.createActor(machine, { id: wholeApp?.id ?? machine.id, input, parent }).start();
   }
 
   apply(stimulus: PureStepInput): void {
     if (stimulus.kind === 'send') {
       if (stimulus.event.type === '*') throw wildcardError();
       const { ref } = stimulus.path ? this.draft.running(stimulus.path, stimulus.nth) : this.draft.root;
-      return this.#deliver(ref, stimulus.event);
+      return this.#deliver(actorOf(ref), stimulus.event);
     }
     if (stimulus.kind === 'wait') return this.#wait(stimulus.ms, stimulus.lateMs);
     if (stimulus.kind === 'fire') {
       const { target, event } = this.draft.fire(stimulus.index);
-      return this.relay(target, event);
+      return this.onRelay({ source: undefined, target: actorOf(target), event });
     }
     const { ref, snapshot } = this.draft.running(stimulus.path, stimulus.nth);
+    const settle = (change: object) => this.onUpdate(actorOf(ref), { ...snapshot, ...change }, SETTLED);
     switch (stimulus.kind) {
       case 'done':
-        return this.#update(ref, { ...snapshot, status: 'done', output: stimulus.output, ...NO_INPUT } as State);
+        return settle({ status: 'done', output: stimulus.output, ...NO_INPUT });
       case 'fail':
-        return this.#update(ref, { ...snapshot, status: 'error', error: stimulus.error, ...NO_INPUT } as State);
+        return settle({ status: 'error', error: stimulus.error, ...NO_INPUT });
       case 'relay':
         assert(ref._parent, `${stimulus.path} has a parent`);
-        return this.#deliver(ref._parent, stimulus.event);
+        return this.#deliver(actorOf(ref._parent), stimulus.event);
       case 'next':
-        return this.#update(ref, { ...snapshot, context: stimulus.value } as unknown as State);
+        return settle({ context: stimulus.value });
     }
-  }
-
-  /** Takes over a new actor by redirecting its methods to the current step, so that XState never starts it. */
-  adopt(ref: PureActorRef): void {
-    const shared = this.#shared;
-    nameUnnamed(ref, (kind) => this.draft.count(kind));
-    const { path } = this.draft.add(ref);
-    Object.assign(ref, {
-      _initState: () => shared.current.#initialise(ref),
-      start: () => shared.current.begin(ref),
-      getSnapshot: () => shared.current.draft.snapshotOf(ref),
-      send: (event: EventObject) => shared.current.relay(ref, event),
-      _send: (event: EventObject) => shared.current.relay(ref, event),
-      on: () => ({ unsubscribe: () => {} }),
-      subscribe: () => ({ unsubscribe: () => {} }),
-      toJSON: () => ({ actor: path }),
-    });
-  }
-
-  microstep(ref: PureActorRef, transitions: readonly object[]): void {
-    this.#record.microstep(
-      ref,
-      transitions,
-      this.#shared.instrumented(ref.logic as AnyStateMachine).internedTransitions,
-    );
   }
 
   asked(outcomes: InternedOutcomes, outcome: boolean): void {
     this.#record.asked(outcomes, outcome);
   }
 
-  defer(ref: PureActorRef, task: () => void): void {
-    const queue = this.#queueOf(ref);
-    if (queue.deferred) queue.deferred.push(task);
-    else queue.deferred = [task];
+  /** The first snapshot of a machine. If it has an error, that is reported when the machine starts. */
+  initialSnapshot(actor: TreeActor): State {
+    const own = this.#shared.instrumented(actor.logic as AnyStateMachine);
+    const compute = () => firstSnapshot(own, actor._actorScope, actor.options.input, this.#from);
+    const { snapshot, failure } = this.#record.attempt(refOf(actor), compute);
+    if (failure) this.#noteFailure(actor, failure);
+    return snapshot;
   }
 
-  emit(ref: PureActorRef, event: EventObject): void {
-    this.#record.emitted({ path: pathOf(ref), event });
+  /** The next snapshot of a machine. */
+  transition(actor: TreeActor, before: AnyMachineSnapshot, event: EventObject): State {
+    if (++this.#events > MAX_EVENTS_PER_INSTANT)
+      throw eventLoopError(machinePlaceOf(this.draft.root.ref), this.#record.transitions);
+    const { steps } = this.#shared.instrumented(actor.logic as AnyStateMachine);
+    const compute = () => steps.transition(before, event, actor._actorScope);
+    const { snapshot, failure } = this.#record.attempt(refOf(actor), compute, event, before);
+    if (!failure) return snapshot;
+    this.#noteFailure(actor, failure);
+    throw snapshot.error;
   }
 
-  followNextTimer(started: ComputedDeadline, context: unknown): void {
-    if (isNamedIn(Object(started.self).logic, started)) this.#nextDeadline = watchDeadline(started, context);
+  onCreate(actor: TreeActor): void {
+    checkSupported(actor.logic, 'The logic of a child');
+    nameUnnamed(refOf(actor), (kind) => this.draft.count(kind));
+    this.draft.add(refOf(actor));
   }
 
-  /** Executes an action, or defers it until its actor has started. */
-  act(ref: PureActorRef, { type, params, exec, info }: CalledAction): void {
-    const runs = exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params]);
-    const waiting = this.#nextDeadline;
-    this.#nextDeadline = undefined;
-    const task = () => {
-      if (type.startsWith('xstate.')) return performAction(this, ref, type, params as Record<string, unknown>, waiting);
-      const { context } = info as Pick<AnyMachineSnapshot, 'context'>;
-      this.#record.action({ path: pathOf(ref), type, params, context, ...(runs && { hasRun: true }) });
-      if (runs) silenced(exec)(info as never, params);
-    };
-    if (this.isStarted(ref)) task();
-    else this.defer(ref, task);
+  stepsOf(actor: TreeActor): ActorSteps {
+    return this.#shared.stepsOf(actor.logic);
   }
 
-  relay(target: PureActorRef, event: EventObject): void {
+  onInitialised(actor: TreeActor): void {
+    const { _snapshot: snapshot } = actor;
+    const failure = this.#failures?.get(actor);
+    if (failure && !parentOf(refOf(actor))) throw failure;
+    if (!failure && snapshot.status === 'error') throw snapshot.error;
+    this.draft.set(refOf(actor), { snapshot });
+  }
+
+  onStart(actor: TreeActor): void {
+    const ref = refOf(actor);
+    if (this.draft.get(ref)?.started !== false) return;
+    this.#record.born(ref);
+    this.draft.set(ref, { started: true });
+    actor.begin();
+  }
+
+  onRelay({ source, target, event }: ActorDelivery): void {
     if (this.#shared.isMuted) return;
     const other: unknown = target;
     if (other instanceof ParentStandIn) return other.send(event);
     if (other instanceof ActorStandIn) return this.#record.told({ path: other.id, event });
+    if (source && typeof Object(other)._send !== 'function') throw notAnActorError(source.id, event.type);
+    const ref = refOf(target);
     if (this.#shared.wholeApp && !event.type.startsWith('xstate.'))
-      this.#record.sent({ path: pathOf(target), event, isStopped: this.draft.snapshotOf(target).status !== 'active' });
+      this.#record.sent({ path: pathOf(ref), event, isStopped: this.draft.snapshotOf(ref).status !== 'active' });
     this.#deliver(target, event);
   }
 
-  #deliver(target: PureActorRef, event: EventObject): void {
-    const actor = this.draft.get(target);
-    if (actor?.snapshot.status !== 'active') return;
-    if (actor.kind === 'transition' && this.#shared.wholeApp)
-      return this.#update(target, target.logic.transition(actor.snapshot, event, this.#shared.scopeOf(target)));
-    if (actor.kind !== 'machine') return this.#record.told({ path: actor.path, event });
-    const queue = this.#queueOf(target);
-    if (queue.mailbox) queue.mailbox.push(event);
-    else queue.mailbox = [event];
-    if (actor.started) this.#drain(target, queue);
+  onUpdate(actor: TreeActor, snapshot: Snapshot<unknown>, event: EventObject): void {
+    const ref = refOf(actor);
+    this.draft.set(ref, { snapshot });
+    actor.update(snapshot, event);
+    if (event.type === STOP.type) this.#remove(actor);
+    else if (snapshot.status === 'active') this.draft.moveDeadlines(ref);
   }
 
-  #queueOf(ref: PureActorRef): ActorWorkQueue {
-    let queue = this.#queues.get(ref);
-    if (!queue) {
-      queue = new ActorWorkQueue();
-      this.#queues.set(ref, queue);
-    }
-    return queue;
+  /** An error that a machine throws goes to its parent only if that handles it. Otherwise it ends the step. */
+  onError(actor: TreeActor, error: unknown): void {
+    const ref = refOf(actor);
+    const failure = this.#failures?.get(actor);
+    const { status, error: own } = this.draft.snapshotOf(ref);
+    if (!failure && !(status === 'error' && Object.is(own, error))) throw error;
+    const parent = ref._parent && this.draft.get(ref._parent);
+    if (failure && !(isUserCodeError(failure) && handlesErrorOf(parent, actor.id))) throw failure;
+    this.draft.set(ref, { snapshot: actor._snapshot });
+    actor.fail(error, false);
   }
 
-  isStarted(ref: PureActorRef): boolean {
-    return this.draft.get(ref)?.started === true;
+  onStop(actor: TreeActor): void {
+    const state = this.draft.get(refOf(actor));
+    if (!state) return;
+    if (state.kind !== 'machine' || !state.started || state.snapshot.status !== 'active') this.#remove(actor);
+    else if (!this.#shared.isMuted) actor.halt();
   }
 
-  stop(ref: PureActorRef): void {
-    const actor = this.draft.get(ref);
-    if (!actor) return;
-    if (actor.kind === 'machine' && actor.started && actor.snapshot.status === 'active')
-      return this.relay(ref, { type: 'xstate.stop' });
-    this.#remove(ref);
+  onEmit(actor: TreeActor, event: EventObject): void {
+    this.#record.emitted({ path: pathOf(refOf(actor)), event });
   }
 
-  arm(source: PureActorRef, timer: TimerRequest): void {
-    this.draft.arm(source, timer);
+  prepareAction(actor: TreeActor, { type, params, exec, info }: CalledAction): () => void {
+    const runs = exec && this.#shared.wholeApp?.runsAction(exec, [info, params]);
+    return () => {
+      const { context } = info;
+      this.#record.action({ path: pathOf(refOf(actor)), type, params, context, ...(runs && { hasRun: true }) });
+      if (runs) silenced(exec)(info, params);
+    };
   }
 
-  cancel(source: PureActorRef, id: string): void {
-    this.draft.cancel(source, id);
+  onInspection(inspection: InspectionEvent): void {
+    if (inspection.type !== '@xstate.microstep') return;
+    const ref = refOf(inspection.actorRef as never);
+    this.#shared.wholeApp?.onEvent?.(ref, inspection.event);
+    const { internedTransitions } = this.#shared.instrumented(ref.logic as AnyStateMachine);
+    this.#record.microstep(ref, takenTransitionsOf(inspection), internedTransitions);
   }
 
-  unregister(ref: PureActorRef): void {
-    this.draft.unregisterStopped(ref);
+  onLog(): void {}
+
+  /** An actor that the state does not have is ignored: it may hold a snapshot from another branch of a search. */
+  #deliver(target: TreeActor, event: EventObject): void {
+    const state = this.draft.get(refOf(target));
+    if (state?.snapshot.status !== 'active') return;
+    if (state.kind === 'machine' || (state.kind === 'transition' && this.#shared.wholeApp)) target.receive(event);
+    else this.#record.told({ path: state.path, event });
   }
 
   #wait(ms: number, lateMs = 0): void {
     assert(ms >= 0, `a wait of ${ms} ms goes back in time`);
     this.draft.suspend(lateMs);
-    for (let left = ms; ;) {
+    for (let left = ms; ; ) {
       const { passedMs, timer } = this.draft.pass(left);
       if (!timer) return;
       if (passedMs > 0) this.#events = 0;
       left -= passedMs;
-      this.relay(timer.target, dueEventOf(timer.event, this.#shared.hosted, lateMs));
+      const event = dueEventOf(timer.event, this.#shared.hosted, lateMs);
+      this.onRelay({ source: undefined, target: actorOf(timer.target), event });
     }
   }
 
-  #initialise(ref: PureActorRef): void {
-    const { logic, options } = ref;
-    const actor = this.draft.get(ref);
-    const scope = this.#shared.scopeOf(ref);
-    assert(actor, 'an actor is adopted before it has a state');
-    let snapshot: State;
-    if (actor.kind === 'machine') {
-      const own = this.#shared.instrumented(logic as AnyStateMachine);
-      const made = this.#record.attempt(ref, () => firstSnapshot(own, scope, options.input, this.#from));
-      if (made.failure && !parentOf(ref)) throw made.failure;
-      if (made.failure) this.#queueOf(ref).startError = made.failure;
-      snapshot = made.snapshot;
-    } else snapshot = logic.getInitialSnapshot(scope, options.input);
-    this.draft.set(ref, { snapshot });
-    // XState's actor constructor reads `_snapshot` after this call.
-    (ref as { _snapshot?: unknown })._snapshot = snapshot;
+  #noteFailure(actor: TreeActor, failure: SynodError): void {
+    this.#failures = (this.#failures ?? new Map()).set(actor, failure);
   }
 
-  begin(ref: PureActorRef): void {
-    const actor = this.draft.get(ref);
-    if (!actor || actor.started) return;
-    if (ref.options.systemId !== undefined) this.draft.register(ref.options.systemId, ref);
-    this.#record.born(ref);
-    this.draft.set(ref, { started: true });
-    const failure = this.#queues.get(ref)?.startError;
-    if (failure) return this.#fail(ref, actor.snapshot, failure);
-    this.#update(ref, actor.snapshot);
-    this.#drain(ref, this.#queueOf(ref));
-  }
-
-  #drain(ref: PureActorRef, queue: ActorWorkQueue): void {
-    if (queue.isBusy) return;
-    queue.isBusy = true;
-    try {
-      for (let event = queue.mailbox?.shift(); event; event = queue.mailbox?.shift()) this.#process(ref, event);
-    } finally {
-      queue.isBusy = false;
-    }
-  }
-
-  #process(ref: PureActorRef, event: EventObject): void {
-    const actor = this.draft.get(ref);
-    if (actor?.snapshot.status !== 'active') return;
-    if (++this.#events > MAX_EVENTS_PER_INSTANT)
-      throw eventLoopError(machinePlaceOf(this.draft.root.ref), this.#record.transitions);
-    const { logic } = this.#shared.instrumented(ref.logic as AnyStateMachine);
-    const scope = this.#shared.scopeOf(ref);
-    const before = actor.snapshot as AnyMachineSnapshot;
-    const { snapshot, failure } = this.#record.attempt(
-      ref,
-      () => logic.transition(before, event, scope),
-      event,
-      before,
-    );
-    if (failure) return this.#fail(ref, snapshot, failure);
-    this.#update(ref, snapshot);
-    if (event.type === 'xstate.stop') this.#remove(ref);
-  }
-
-  /** Like XState's `update`: stores the snapshot, runs deferred tasks, and notifies the parent. */
-  #update(ref: PureActorRef, snapshot: State): void {
-    this.draft.set(ref, { snapshot });
-    const tasks = this.#queues.get(ref)?.deferred;
-    for (let task = tasks?.shift(); task; task = tasks?.shift()) task();
-    if (snapshot.status === 'active') this.draft.moveDeadlines(ref);
-    const parent = parentOf(ref) as PureActorRef | undefined;
-    const { id } = ref;
-    if (snapshot.status === 'active') {
-      if (parent && ref.options.syncSnapshot) this.relay(parent, { type: `xstate.snapshot.${id}`, snapshot } as never);
-      return;
-    }
-    if (snapshot.status === 'stopped') return;
-    this.#forget(ref);
-    this.draft.end(ref);
-    if (!parent) return;
-    const { output, error } = snapshot;
-    if (snapshot.status === 'done')
-      this.relay(parent, { type: `xstate.done.actor.${id}`, output, actorId: id } as never);
-    else this.relay(parent, { type: `xstate.error.actor.${id}`, error, actorId: id } as never);
-  }
-
-  /** Passes a machine's error to its parent if the parent handles it. Otherwise throws it. */
-  #fail(ref: PureActorRef, snapshot: State, failure: SynodError): void {
-    const parent = ref._parent && this.draft.get(ref._parent);
-    if (!isUserCodeError(failure) || !handlesErrorOf(parent, ref.id)) throw failure;
-    this.#queueOf(ref).deferred = undefined;
-    this.#update(ref, snapshot);
-  }
-
-  #remove(ref: PureActorRef): void {
-    for (const gone of this.draft.remove(ref)) this.#forget(gone);
-  }
-
-  /** Discards the queued events of an actor that has ended. */
-  #forget(ref: PureActorRef): void {
-    const queue = this.#queues.get(ref);
-    if (queue) queue.mailbox = undefined;
+  #remove(actor: TreeActor): void {
+    for (const gone of this.draft.remove(refOf(actor))) actorOf(gone).end();
   }
 }

@@ -1,5 +1,6 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, StateValue } from 'xstate';
 import { pathOf } from '../actor.ts';
+import { compiledSteps } from '../tree/steps.ts';
 import type { InstrumentedMachine } from './instrumented.ts';
 import { rebuildMachine } from './rebuild.ts';
 
@@ -21,13 +22,13 @@ export interface StartingPoint {
  * Entry actions do not run, because the context already has their results.
  */
 export function firstSnapshot(
-  { machine, logic }: Pick<InstrumentedMachine, 'machine' | 'logic'>,
+  { machine, steps }: Pick<InstrumentedMachine, 'machine' | 'steps'>,
   scope: AnyActorScope,
   input: unknown,
   root: StartingPoint | undefined,
 ): AnyMachineSnapshot {
   const point = root && pointAt(root, pathOf(scope.self));
-  if (!point) return logic.getInitialSnapshot(scope, input);
+  if (!point) return steps.getInitialSnapshot(scope, input);
   const history = Object.entries(point.history ?? {});
   const resolved: AnyMachineSnapshot = machine.resolveState({
     value: point.state,
@@ -36,10 +37,10 @@ export function firstSnapshot(
       history.map(([id, all]) => [id, all.map((each) => machine.getStateNodeById(each))]),
     ),
   });
-  const { children, status, error } = entering(machine, resolved, point).getInitialSnapshot(scope, input);
+  const { children, status, error } = compiledSteps(entering(machine, resolved, point)).getInitialSnapshot(scope, input);
   const entered = Object.assign(resolved, { children, status, error });
   // For this event, XState takes only eventless transitions.
-  return status === 'active' ? machine.transition(entered, { type: 'xstate.init', input }, scope) : entered;
+  return status === 'active' ? steps.transition(entered, { type: 'xstate.init', input }, scope) : entered;
 }
 
 function pointAt(point: StartingPoint, path: string): StartingPoint | undefined {

@@ -6,7 +6,7 @@ import { LIVE_ACTORS, type LiveActors } from '../compile/actors.ts';
 import { passToActionExecutor, type RaiseOptions } from '../compile/builtins.ts';
 import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from '../compile/frame.ts';
 import type { ActionSource, ChartFunction } from '../compile/nodes.ts';
-import { type ActorOptions, asRef, STOPPED, TreeActor } from './actor.ts';
+import { type ActorOptions, asRef, STOPPED, type TreeActor } from './actor.ts';
 
 /** The prefix of the ids and event types of `after` timers. The delay and the state's id follow it. */
 export const AFTER_TIMER_PREFIX = 'xstate.after.';
@@ -29,7 +29,7 @@ function addChild(frame: MacrostepFrame, logic: AnyActorLogic, given: ActorOptio
   const { id, src, systemId, syncSnapshot } = given;
   const parent = selfOf(frame);
   const input = typeof given.input === 'function' ? given.input({ context, event, self: parent }) : given.input;
-  const child = new TreeActor(logic, { id, src, parent, input, systemId, syncSnapshot }, parent.system);
+  const child = parent.system.createActor(logic, { id, src, parent, input, systemId, syncSnapshot });
   frame.children = { ...frame.children, [String(keyOf(child))]: asRef(child) as AnyActorRef };
   frame.changes++;
   return child;

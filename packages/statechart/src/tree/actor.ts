@@ -33,8 +33,8 @@ export interface ActorOptions {
   owner?: string;
 }
 
-/** The functions that compute the snapshots of an actor. */
-export type ActorSteps = Pick<AnyActorLogic, 'transition' | 'getInitialSnapshot' | 'restoreSnapshot'>;
+/** The functions that compute the snapshots of an actor, and start its effects or its children. */
+export type ActorSteps = Pick<AnyActorLogic, 'transition' | 'getInitialSnapshot' | 'restoreSnapshot' | 'start'>;
 
 /** Runs around the computation of a snapshot. `args` are those of `transition` or `getInitialSnapshot`. */
 export type StepWrapper = <T>(actor: object, step: () => T, isStart: boolean, args: readonly unknown[]) => T;
@@ -64,7 +64,7 @@ export class TreeActor {
   _snapshot!: AnySnapshot;
   _processingStatus = NOT_STARTED;
   _actorScope: AnyActorScope;
-  steps!: ActorSteps;
+  steps: ActorSteps;
   /** Whether it takes events. Those that arrive before its start has ended wait in `queue`. */
   isOpen = false;
   isBusy = false;
@@ -77,7 +77,7 @@ export class TreeActor {
   stepWrapper: StepWrapper | undefined;
 
   constructor(logic: AnyActorLogic, options: ActorOptions, system: TreeSystem) {
-    this.logic = logic;
+    this.logic = this.steps = logic;
     this.sessionId = system._bookId();
     this.id = options.id ?? this.sessionId;
     this.src = options.src ?? logic;
@@ -98,9 +98,9 @@ export class TreeActor {
    * Takes over an actor that XState is constructing within a tree. That happens if the app's own logic lets XState
    * take the steps of a machine, or calls `createActor` with a `parent`.
    */
-  static adopt(ref: object): TreeActor {
+  static adopt(ref: object, { Actor }: TreeSystem): TreeActor {
     if (ref instanceof TreeActor) return ref;
-    const actor: TreeActor = Object.setPrototypeOf(ref, TreeActor.prototype);
+    const actor: TreeActor = Object.setPrototypeOf(ref, Actor.prototype);
     return Object.assign(actor, { _actorScope: scopeOf(actor), isOpen: false, guardListeners: undefined });
   }
 
@@ -201,7 +201,7 @@ export class TreeActor {
     if (snapshot.status === 'done') return system.driver.onUpdate(this, snapshot, event);
     if (snapshot.status === 'error') return system.driver.onError(this, snapshot.error);
     try {
-      this.logic.start?.(snapshot, this._actorScope);
+      this.steps.start?.(snapshot, this._actorScope);
     } catch (error) {
       return this.crash(error);
     }
@@ -261,6 +261,12 @@ export class TreeActor {
     if (parent) this.system._relay(this, parent, event);
   }
 
+  stopChild(child: TreeActor): void {
+    if (child._parent !== this)
+      throw new Error(`Cannot stop child actor ${child.id} of ${this.id} because it is not a child`);
+    child._stop();
+  }
+
   /** Adds work that follows the current macrostep. Before the start, it follows that. */
   defer(work: () => void): void {
     this.deferred ??= [];
@@ -294,12 +300,12 @@ export class TreeActor {
   end(): Subscribers | undefined {
     const { subscribers } = this;
     this.subscribers = undefined;
+    this.queue = undefined;
     if (this._processingStatus !== RUNNING) return subscribers;
     this.system.scheduler.cancelAll(this);
     this.system._unregister(this);
     this._processingStatus = STOPPED;
     this.isOpen = false;
-    this.queue = undefined;
     return subscribers;
   }
 }
@@ -318,22 +324,15 @@ function scopeOf(actor: TreeActor): AnyActorScope {
     logger: system._logger,
     defer: (work) => actor.defer(work),
     emit: (event) => system.driver.onEmit(actor, event),
-    stopChild: (child) => stopChild(actor, child as unknown as TreeActor),
+    stopChild: (child) => actor.stopChild(child as unknown as TreeActor),
     actionExecutor: (action) => execute(actor, action),
   };
-}
-
-function stopChild(parent: TreeActor, child: TreeActor): void {
-  if (child._parent !== parent)
-    throw new Error(`Cannot stop child actor ${child.id} of ${parent.id} because it is not a child`);
-  child._stop();
 }
 
 /** The actions of an actor's first macrostep wait for its start. */
 function execute(actor: TreeActor, action: CalledAction): void {
   const { type, params, exec, info } = action;
-  const isCustom = !!exec && !type.startsWith('xstate.');
-  const prepared = isCustom ? actor.system.driver.prepareAction(actor, action) : undefined;
+  const prepared = type.startsWith('xstate.') ? undefined : actor.system.driver.prepareAction(actor, action);
   const run = () => {
     actor.system._sendInspectionEvent({ type: '@xstate.action', actorRef: actor, action: { type, params } });
     if (prepared) prepared();

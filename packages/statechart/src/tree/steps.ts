@@ -13,7 +13,7 @@ import { replaceProperty } from '../replace-property.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { synchronous } from '../returned-promise.ts';
 import { logicNamed, TREE_ACTORS } from './actions.ts';
-import { type ActorOptions, type ActorSteps, asRef, TreeActor } from './actor.ts';
+import { type ActorOptions, type ActorSteps, asRef, type TreeActor } from './actor.ts';
 import { traceGuards } from './guard-trace.ts';
 import type { ContextOwner, TreeSystem } from './system.ts';
 
@@ -47,9 +47,11 @@ type Persisted = Omit<AnyMachineSnapshot, 'children'> & {
   readonly children: Readonly<Record<string, ActorOptions & { readonly src: string }>>;
 };
 
-function compiledSteps(machine: AnyStateMachine): ActorSteps {
-  const configurations = new ConfigurationCache(machine, TREE_ACTORS, CONTEXTS);
+export function compiledSteps(machine: AnyStateMachine, contexts = CONTEXTS): ActorSteps {
+  const configurations = new ConfigurationCache(machine, TREE_ACTORS, contexts);
   return {
+    start: machine.start,
+
     getInitialSnapshot: (scope, input) => initialSnapshotOf(configurations, scope, input),
 
     transition(snapshot: AnyMachineSnapshot, event: EventObject, live: AnyActorScope) {
@@ -66,7 +68,7 @@ function compiledSteps(machine: AnyStateMachine): ActorSteps {
       for (const [id, { src, snapshot, systemId, syncSnapshot }] of Object.entries(stored)) {
         const logic = logicNamed(machine, src);
         const options = { id, src, parent, snapshot, systemId, syncSnapshot };
-        if (logic) children[id] = asRef(new TreeActor(logic, options, parent.system));
+        if (logic) children[id] = asRef(parent.system.createActor(logic, options));
       }
       const held = { status, output, error, context, children, historyValue: historyValue as never };
       return configurations.snapshot(configurations.ofValue(value), held);
@@ -94,7 +96,7 @@ function wrappedSteps(wrapper: AnyStateMachine, machine: AnyStateMachine): Actor
       }
     };
   };
-  const names = ['transition', 'getInitialSnapshot', 'restoreSnapshot'] as const;
+  const names = ['transition', 'getInitialSnapshot', 'restoreSnapshot', 'start'] as const;
   return Object.fromEntries(names.map((name) => [name, through(name)])) as unknown as ActorSteps;
 }
 

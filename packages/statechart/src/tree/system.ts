@@ -1,6 +1,6 @@
-import type { AnyStateMachine, EventObject, InspectionEvent, Observer, Snapshot, Subscription } from 'xstate';
+import type { AnyActorLogic, AnyStateMachine, EventObject, InspectionEvent, Observer, Snapshot, Subscription } from 'xstate';
 import { toObserver } from '../xstate.ts';
-import { type ActorSteps, type CalledAction, newSessionId, TreeActor } from './actor.ts';
+import { type ActorOptions, type ActorSteps, type CalledAction, newSessionId, TreeActor } from './actor.ts';
 
 /** An event on its way to an actor. It has no `source` if it comes from outside the tree. */
 export interface ActorDelivery {
@@ -42,7 +42,8 @@ export interface TreeDriver {
   onStop(actor: TreeActor): void;
   /** Stands before the `emit` of the actor's subscribers. */
   onEmit(actor: TreeActor, event: EventObject): void;
-  /** Called at the place of a custom action in its macrostep. The result runs when XState would run the action. */
+  /** Called at the place of a custom action in its macrostep. The result runs when XState would run the action.
+   * An action that has no implementation lacks `exec`. */
   prepareAction(actor: TreeActor, action: CalledAction): () => void;
   onInspection(event: InspectionEvent): void;
   /** Receives the arguments of XState's `log`. */
@@ -67,8 +68,9 @@ type Inspector = Observer<InspectionEvent>;
 
 /** The `system` of the actors of one tree. As in `TreeActor`, the names with an underscore are XState's. */
 export class TreeSystem {
-  readonly driver: TreeDriver;
+  driver: TreeDriver;
   readonly scheduler: TreeScheduler;
+  readonly Actor: typeof TreeActor = TreeActor;
   /** The actors that have a `systemId`. */
   readonly named = new Map<string, TreeActor>();
   readonly inspectors: Inspector[] = [];
@@ -81,6 +83,11 @@ export class TreeSystem {
   constructor(driver: TreeDriver, scheduler: TreeScheduler) {
     this.driver = driver;
     this.scheduler = scheduler;
+  }
+
+  /** Creates an actor with its first snapshot. It does not start it. */
+  createActor(logic: AnyActorLogic, options: ActorOptions): TreeActor {
+    return new this.Actor(logic, options, this);
   }
 
   getSnapshot(): object {
@@ -117,7 +124,7 @@ export class TreeSystem {
   }
 
   _sendInspectionEvent(event: { type: string; actorRef: object; [field: string]: unknown }): void {
-    if (event.type === '@xstate.actor') this.driver.onCreate(TreeActor.adopt(event.actorRef));
+    if (event.type === '@xstate.actor') this.driver.onCreate(TreeActor.adopt(event.actorRef, this));
     event.rootId = this.rootId;
     this.driver.onInspection(event as unknown as InspectionEvent);
     if (this.inspectors.length > 0)

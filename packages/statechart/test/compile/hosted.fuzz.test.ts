@@ -7,7 +7,7 @@ import { type AnyStateMachine, createMachine, enqueueActions, raise, setup } fro
 import { deadline } from '../../src/deadline.ts';
 import { type HostedActor, type StepTransaction, saveActor } from '../../src/host/internal.ts';
 import { createBoss } from './charts/boss.ts';
-import { compiled, start } from './hosted.ts';
+import { interpreted, start } from './hosted.ts';
 import { machineOf, shapesWithHistory } from './random-chart.ts';
 
 /** The stored record. For states that cannot be stored, the refusal and the whole snapshot. */
@@ -29,7 +29,7 @@ function play(machine: AnyStateMachine, types: readonly string[]): unknown[] {
     const selected = triggers.map((each) => each.selected?.map(({ source, eventType }) => [source.id, eventType]));
     if (failure) actor.undo(step);
     seen.push([hasChanged, emitted, microsteps, selected, effects.map(({ kind }) => kind), String(failure?.error)]);
-    seen.push(JSON.stringify(stored(actor, step)).replaceAll(/x:\d+|"stack":".*?[^\\]"/g, ''));
+    seen.push(JSON.stringify(stored(actor, step)).replaceAll(/s:\d+|"stack":".*?[^\\]"/g, ''));
     if (!failure && effects.length > 0) note(actor.runEffects(step));
   };
   for (const type of types) {
@@ -42,8 +42,8 @@ function play(machine: AnyStateMachine, types: readonly string[]): unknown[] {
 
 /** Returns the number of steps that it has compared. */
 function compare(create: () => AnyStateMachine, types: readonly string[]): number {
-  const expected = play(create(), types);
-  expect(play(compiled(create()).machine, types)).toEqual(expected);
+  const expected = play(interpreted(create()), types);
+  expect(play(create(), types)).toEqual(expected);
   return expected.length / 2;
 }
 
@@ -77,23 +77,18 @@ it.each(['RAISE', 'ENQUEUE', 'INVALID'])('the host computes the delay of a compi
         INVALID: { actions: raise({ type: 'DUE' }, { delay: 'none' }) },
       },
     });
-  compare(create, [type]);
-  expect(String(play(compiled(create()).machine, [type]))).toMatch(
+  expect(String(play(create(), [type]))).toMatch(
     type === 'INVALID' ? '"none" of the machine' : '"dueAt":5000',
   );
 });
 
-it('XState takes over a machine with very many configurations', () => {
+it('takes the steps of a machine with more configurations than it keeps', () => {
   const bit = (name: string) => ({ initial: '0', states: { 0: { on: { [name]: '1' } }, 1: { on: { [name]: '0' } } } });
   const names = [...'abcdefghijkl'];
   const states = Object.fromEntries(names.map((name) => [name, bit(name)]));
-  const { machine, interpreted } = compiled(createMachine({ type: 'parallel', states }));
-  const actor = start(machine);
+  const actor = start(createMachine({ type: 'parallel', states }));
   // A Gray code reaches each configuration once.
-  for (let count = 1; count < 2 ** names.length; count++) {
+  for (let count = 1; count < 2 ** names.length; count++)
     actor.send({ type: names[Math.log2(count & -count)] as string });
-    if (count === 100) expect(interpreted).not.toHaveBeenCalled();
-  }
-  expect(interpreted).toHaveBeenCalled();
   expect(Object.values(actor.snapshot.value).join('')).toBe('000000000001');
 });

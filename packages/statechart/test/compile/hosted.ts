@@ -1,6 +1,5 @@
-import { vi } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
-import { type ActorHost, compileHostedSteps, HostedActor } from '../../src/host/internal.ts';
+import { type ActorHost, HostedActor } from '../../src/host/internal.ts';
 
 const ignore = () => {};
 const HOST: ActorHost = {
@@ -18,8 +17,12 @@ export function start(machine: AnyStateMachine): HostedActor {
   return actor;
 }
 
-/** Returns the machine, and a spy on a method that only XState's own steps call. */
-export function compiled(machine: AnyStateMachine) {
-  compileHostedSteps(machine);
-  return { machine, interpreted: vi.spyOn(machine, 'getTransitionData') };
+/** Returns logic whose steps XState takes, because its functions are out of the tree's reach. */
+export function interpreted(machine: AnyStateMachine): AnyStateMachine {
+  const { transition, getInitialSnapshot } = machine;
+  const own = {
+    transition: (...args: Parameters<typeof transition>) => transition(...args),
+    getInitialSnapshot: (...args: Parameters<typeof getInitialSnapshot>) => getInitialSnapshot(...args),
+  };
+  return { ...machine, ...own } as never;
 }
