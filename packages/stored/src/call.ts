@@ -12,6 +12,7 @@ import { storeResult } from './result-saves.ts';
 import { type AnyRows, checkLoaded, checkSaved, withSnapshot } from './rows.ts';
 import type { Settings } from './settings.ts';
 import { type Amendment, nextStep, type Step, type Task } from './step.ts';
+import type { EndOfTurn } from './turns.ts';
 import type { StoredCallOptions, StoredResult, StoredRow } from './types.ts';
 import type { Run, WorkRecord } from './work.ts';
 
@@ -65,7 +66,7 @@ export class Call implements EffectListener {
   /** The async actions, promises and further steps that have not ended. None of them rejects. */
   readonly #pending = new Set<Promise<unknown>>();
   /** While the call has tasks: its turn at the row, and the end of its last task. */
-  #queue: { readonly turn: Promise<() => void>; last: Promise<unknown> } | undefined;
+  #queue: { readonly turn: EndOfTurn | Promise<EndOfTurn>; last: Promise<unknown> } | undefined;
 
   constructor({ settings, process, chart }: Shared, id: unknown) {
     this.#process = process;
@@ -126,11 +127,12 @@ export class Call implements EffectListener {
    */
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
     const turn = this.#queue?.turn ?? this.#process.turns.take(`${this.#chart} ${keyOf(this.#id)}`);
-    const done = (this.#queue?.last ?? turn).then(work);
+    const done = (this.#queue?.last ?? Promise.resolve(turn)).then(work);
     const leave = () => {
       if (this.#queue?.last !== last) return;
       this.#queue = undefined;
-      void turn.then((end) => end());
+      if (typeof turn === 'function') turn();
+      else void turn.then((end) => end());
     };
     const last: Promise<unknown> = done.then(leave, leave);
     this.#queue = { turn, last };

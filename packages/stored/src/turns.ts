@@ -4,6 +4,8 @@
  */
 const MAX_TURN_MS = 10_000;
 
+export type EndOfTurn = () => void;
+
 interface Line {
   /** The number of the current turn. */
   turn: number;
@@ -14,13 +16,13 @@ interface Line {
 export class Turns {
   readonly #lines = new Map<string, Line>();
 
-  /** Resolves when the caller's turn begins, with the function that ends it. */
-  async take(key: string): Promise<() => void> {
+  /** Returns the function that ends the caller's turn. If the caller must wait, a promise resolves with that. */
+  take(key: string): EndOfTurn | Promise<EndOfTurn> {
     const busy = this.#lines.get(key);
-    const line = busy ?? { turn: 0, waiting: [] };
-    if (!busy) this.#lines.set(key, line);
-    const turn = busy ? await this.#wait(key, line) : 0;
-    return () => this.#end(key, line, turn);
+    if (busy) return this.#wait(key, busy).then((turn) => () => this.#end(key, busy, turn));
+    const line = { turn: 0, waiting: [] };
+    this.#lines.set(key, line);
+    return () => this.#end(key, line, 0);
   }
 
   /** Each caller has a timer of its own, because a platform may drop the timers of a cancelled request. */

@@ -49,8 +49,6 @@ export interface WorkRecord extends KeysRecord {
 const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
   JSON.stringify([idPathOf(source), id, event.type, dueAt]);
 
-const orUndefined = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
-
 export const newRun = (now: number): Run => ({
   id: randomId(),
   dueAt: now,
@@ -83,7 +81,8 @@ export class Work {
 
   /** Why the first timer or promise has failed. */
   get error(): string | null {
-    return this.failedTimers[0]?.error ?? [...this.runs.values()].find(({ error }) => error)?.error ?? null;
+    for (const { error } of this.failedTimers.length > 0 ? this.failedTimers : this.runs.values()) if (error) return error;
+    return null;
   }
 
   /** Timers without an id may have the same key. They fire in their order, so a failure belongs to the first. */
@@ -117,7 +116,8 @@ export class Work {
 
   /** Forgets the timers and promises that have ended, and gives each new promise a run. */
   follow(timers: readonly HostedTimer[], promises: readonly InternalActor[], now: number): void {
-    this.failedTimers = this.failedTimers.filter(({ timer }) => timers.some((each) => keyOf(each) === timer));
+    if (this.failedTimers.length > 0)
+      this.failedTimers = this.failedTimers.filter(({ timer }) => timers.some((each) => keyOf(each) === timer));
     for (const actor of this.runs.keys()) if (!promises.includes(actor)) this.runs.delete(actor);
     for (const actor of promises) if (!this.runs.has(actor)) this.runs.set(actor, newRun(now));
   }
@@ -129,12 +129,11 @@ export class Work {
       path: pathOf(actor) ?? [],
       result: result && { output: new StorageEncoder(name, () => undefined).value(result.output, 'output') },
     }));
-    return {
-      runs: orUndefined(runs),
-      failedTimers: orUndefined(this.failedTimers),
-      ...this.keys.toRecord(),
-      marks: orUndefined(this.#marks),
-      writes: this.#writes,
-    };
+    const record: { -readonly [Field in keyof WorkRecord]: WorkRecord[Field] } = this.keys.toRecord();
+    if (runs.length > 0) record.runs = runs;
+    if (this.failedTimers.length > 0) record.failedTimers = this.failedTimers;
+    if (this.#marks.length > 0) record.marks = this.#marks;
+    record.writes = this.#writes;
+    return record;
   }
 }

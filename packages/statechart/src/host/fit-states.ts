@@ -2,6 +2,7 @@ import type { AnyStateMachine, StateValue } from 'xstate';
 import { hasEntries, leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
 import type { MachineStateNode, SnapshotRecord } from './record.ts';
 import type { MachineShape } from './shape.ts';
+import { hasKeys } from './storable.ts';
 
 // Migrates the states and the history of a stored snapshot.
 // Each function throws an Error that describes any mismatch.
@@ -91,6 +92,7 @@ export function migrateStateValue(fitting: SnapshotToRestore): readonly MachineS
 /** Migrates the stored history. */
 export function migrateHistory(fitting: SnapshotToRestore): void {
   const { snapshot } = fitting;
+  if (snapshot.historyValue && !hasKeys(snapshot.historyValue)) return;
   const historyValue: SnapshotRecord['historyValue'] = {};
   for (const [historyId, remembered] of Object.entries(snapshot.historyValue ?? {})) {
     const history = migratedStateOf(fitting, historyId);

@@ -123,7 +123,7 @@ function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[],
   return moved && (typeof moved.delay.delay === 'string' || moved.oldKey || moved.isRenewed) ? moved : undefined;
 }
 
-const hasDeadline = ({ machine }: SnapshotToRestore, { delay }: DelayedTransition): boolean =>
+export const hasDeadline = ({ machine }: SnapshotToRestore, { delay }: DelayedTransition): boolean =>
   !!dueAtOf(implementationOf(machine, delay));
 
 /** `delaysFor` returns the delays that may continue a timer of a state. */

@@ -2,7 +2,7 @@ import type { AnyStateMachine, Snapshot } from 'xstate';
 import { describeError, SynodError, unlessThrown } from '../errors.ts';
 import { millisecondsOf, type PointInTime } from '../temporal.ts';
 import { fittingTraits } from './json-traits.ts';
-import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
+import { checkLoaded, reviveTypes, type TypedPlace, toJsonPart, toJsonValue } from './json-values.ts';
 import { hasEntries, isRemoved, type Migration, type Versions } from './migration.ts';
 import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
 import type { Fields } from './storable.ts';
@@ -33,10 +33,13 @@ export interface SnapshotContent<Work = unknown> {
   readonly work?: Work | undefined;
 }
 
+/** The parts of the field `synod` that can hold more than JSON has, such as a `Date` or `Infinity`. */
+const FIELDS_WITH_VALUES = ['timers', 'fired', 'schedules', 'dropped', 'work'];
+
 /** A shared object is stored whole in each of its places. @throws SynodError `NOT_SERIALISABLE`. */
 export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
   const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed } = record;
-  const content = {
+  const content: Fields = {
     format: Object(work).keyHashes ? FORMAT : FORMAT_WITHOUT_KEYS,
     version: machineVersion,
     timers: timers.length > 0 ? timers : undefined,
@@ -49,13 +52,14 @@ export function toPersistedSnapshot(name: string, { record, dropped, work }: Sna
     unnamed: unnamed || undefined,
     dropped: dropped?.length ? dropped : undefined,
     work,
+    types: undefined,
   };
   const types: TypedPlace[] = [];
   try {
     const snapshot = toJsonValue(own, types, ['snapshot']) as Fields;
-    const field = toJsonValue(content, types) as Fields;
-    if (types.length > 0) field.types = types;
-    snapshot.synod = JSON.stringify(field);
+    for (const key of FIELDS_WITH_VALUES) content[key] &&= toJsonPart(content[key], key, types, []);
+    if (types.length > 0) content.types = types;
+    snapshot.synod = JSON.stringify(content);
     return snapshot as PersistedSnapshot;
   } catch (cause) {
     throw new SynodError('NOT_SERIALISABLE', `Cannot store the actor "${name}": ${describeError(cause)}.`, { cause });
@@ -134,8 +138,7 @@ const convertsAny = (migrate: Readonly<Record<number, Migration>>): boolean =>
 function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotRecord {
   if (stored.value === undefined) return stored;
   const { value, context, children, historyValue, output, error, ended } = stored;
-  const resolved = () => machine?.resolveState({ value, context }).status;
-  const status = stored.status ?? unlessThrown(resolved) ?? 'active';
+  const status = stored.status ?? unlessThrown(() => machine?.resolveState({ value, context }).status) ?? 'active';
   const snapshot: SnapshotRecord = {
     status,
     value,
@@ -157,9 +160,10 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
   if (!field?.format || !Number.isSafeInteger(field.version))
     throw new Error('its field "synod" is damaged; store that text as it is');
   if (field.format > FORMAT) throw new Error('a later release of Synod has written it; upgrade Synod');
-  const content = Object.assign(field, { snapshot: stored });
-  reviveTypes(content, field.types ?? []);
-  const { version, snapshot, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
+  const revived = field.types && reviveTypes({ ...field, snapshot: stored }, field.types);
+  const content = revived ?? field;
+  const snapshot = revived?.snapshot ?? stored;
+  const { version, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
   const record = {
     version: RECORD_VERSION,
     machineVersion: version,
@@ -171,7 +175,7 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
     shape: content.shape,
     outlines: content.outlines,
     initialFields: content.initialFields,
-    traits: fittingTraits({ snapshot, timers }, content.traits),
+    traits: content.traits && fittingTraits({ snapshot, timers }, content.traits),
   };
   return { record: record as ActorRecord, dropped, work: work as Work };
 }

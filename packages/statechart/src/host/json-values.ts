@@ -2,7 +2,7 @@ import { isDate } from '../dates.ts';
 import { unlessThrown } from '../errors.ts';
 import { isBytes, isMap, isPlainObject, isSet } from '../realms.ts';
 import { isTemporal, isTemporalType, type TemporalType, temporalFrom, temporalTypeOf } from '../temporal.ts';
-import { ACTOR, CHILD, ERROR, escapeNul, type Fields, type StoredError, TEMPORAL } from './storable.ts';
+import { ACTOR, CHILD, ERROR, escapeNul, type Fields, hasKeys, type StoredError, TEMPORAL } from './storable.ts';
 
 // Converts encoded values to a form that survives JSON, and back. The values that JSON would change are listed beside
 // it, so the form itself is what XState would have stored.
@@ -51,7 +51,7 @@ function typedForm(value: unknown, types: TypedPlace[], path: Path): [kind: Kind
 
 function itemsToJson(items: readonly unknown[], types: TypedPlace[], path: Path): unknown[] {
   const copy: unknown[] = [];
-  for (let at = 0; at < items.length; at++) copy.push(partToJson(items[at], at, types, path) ?? null);
+  for (let at = 0; at < items.length; at++) copy.push(toJsonPart(items[at], at, types, path) ?? null);
   return copy;
 }
 
@@ -62,12 +62,13 @@ function fieldsToJson(fields: Fields, types: TypedPlace[], path: Path): Fields {
     return { ...fields, [ACTOR]: ids, [CHILD]: 1, id: ids.at(-1) };
   }
   const copy: Fields = {};
-  for (const name of Object.keys(fields)) {
+  // The record's own optional fields need no entry.
+  const listsUndefined = isWithinValue(path);
+  for (const name in fields) {
     const part = fields[name];
+    if (part === undefined && !listsUndefined) continue;
     const key = textToJson(name, path);
-    // The record's own optional fields need no entry.
-    if (part === undefined && !isWithinValue(path)) continue;
-    const converted = partToJson(part, key, types, path);
+    const converted = toJsonPart(part, key, types, path);
     if (converted !== undefined) copy[key] = converted;
   }
   return copy;
@@ -110,9 +111,10 @@ function isJson(value: unknown): boolean {
   return true;
 }
 
-function partToJson(part: unknown, key: Path[number], types: TypedPlace[], path: Path): unknown {
+export function toJsonPart(part: unknown, key: Path[number], types: TypedPlace[], path: Path): unknown {
   if (typeof part === 'string') return textToJson(part, path);
   if (typeof part === 'boolean' || Number.isFinite(part)) return part;
+  if (isPlainObject(part) && !hasKeys(part)) return {};
   if ((key === 'context' || path[0] !== 'snapshot') && isJson(part)) return part;
   path.push(key);
   const converted = toJsonValue(part, types, path);
@@ -156,7 +158,7 @@ function revived(kind: TypedPlace[0], form: unknown, isItem: boolean): unknown {
 }
 
 /** Gives the listed values their types again. The parts of `root` belong to the app, so it changes copies of them. */
-export function reviveTypes(root: object, types: readonly TypedPlace[]): void {
+export function reviveTypes<T extends object>(root: T, types: readonly TypedPlace[]): T {
   const copies = new Set<unknown>();
   for (const [kind, ...path] of types) {
     const key = path.pop() as string;
@@ -165,6 +167,7 @@ export function reviveTypes(root: object, types: readonly TypedPlace[]): void {
     if (!owner || key === '__proto__') continue;
     if (kind === 'undefined' || Object.hasOwn(owner, key)) owner[key] = revived(kind, owner[key], Array.isArray(owner));
   }
+  return root;
 }
 
 /** Replaces an array or a plain object by a shallow copy, unless it is one of `copies`. Undefined for other values. */

@@ -3,6 +3,7 @@ import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import { INIT } from '../waiting-deadline.ts';
 import type { ActorHost } from './actor-host.ts';
+import { currentPartsOf } from './current.ts';
 import { StorageDecoder } from './decoder.ts';
 import { ContextConverter } from './dropped.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren, shapesOfChild } from './fit-children.ts';
@@ -47,7 +48,7 @@ import {
 import { RestoredLinks } from './restore-links.ts';
 import { type DecodedTimer, RestoredTimers } from './restore-timers.ts';
 import { finishedStatesOf, finishState } from './settle.ts';
-import { unescapeText } from './storable.ts';
+import { hasKeys, unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 import { withWallClock } from './wall-clock.ts';
@@ -136,7 +137,9 @@ interface ActorPlace extends Pick<RestorePlan, 'path' | 'owner'> {
   readonly logicKey: string;
 }
 
-const keyOf = (path: ActorIdPath): string => path.join('\0');
+const NONE: readonly never[] = [];
+
+const keyOf = (path: ActorIdPath): string => (path.length === 0 ? '' : path.join('\0'));
 
 class Restoration implements RestoreResult {
   readonly actor: HostedActor;
@@ -221,7 +224,7 @@ class Restoration implements RestoreResult {
       step.isDirty = this.#isMigrated || !!this.#plain || hasChanged;
       this.#timers.arm(this.actor.scheduler, this);
       this.actor.startRestored();
-      for (const { actor, plan } of [...this.#actors.values()].reverse())
+      for (const { actor, plan } of this.#isMigrated ? [...this.#actors.values()].reverse() : NONE)
         for (const state of plan.finished ?? []) finishState(actor, state, step);
       // Sending `INIT` triggers only `always` transitions.
       for (const { actor } of this.#actors.values()) if (hasNewAlways(actor, this.#isMigrated)) actor.send(INIT);
@@ -248,7 +251,7 @@ class Restoration implements RestoreResult {
       this.#copiers.set(keyOf(path), (field) =>
         new StorageDecoder(true).value(stored[field as never], path, parts?.get(field)),
       );
-    if (!stored.children) return this.#decoder.value(stored, path, traits) as SnapshotRecord;
+    if (!hasKeys(stored.children)) return this.#decoder.value(stored, path, traits) as SnapshotRecord;
     const snapshot = this.#decoder.value({ ...stored, children: {} }, path, traits) as SnapshotRecord;
     const children = traitsByKey(parts?.get('children'));
     for (const [key, { snapshot: own, ...names }] of Object.entries(stored.children)) {
@@ -281,10 +284,17 @@ class Restoration implements RestoreResult {
     return prepare(some.length, this.contexts?.preview(stored, some, owner, prepare));
   }
 
-  /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
+  /** Migrates a stored snapshot and its children's snapshots in place, so that they can be restored. */
   #fit(given: SnapshotToRestore, place: ActorPlace): RestorePlan {
     const { machine, snapshot, shapes } = given;
     const { path, owner, logicKey } = place;
+    const current = currentPartsOf(given, this.#record, logicKey, this.#timers.storedOf(path));
+    if (current) {
+      snapshot.value = current.value;
+      migrateHistory(given);
+      const { children, invokes } = this.#fitChildren(given, current.active, place);
+      return { path, owner, children, migrations: NONE, timers: current.timers, delays: NONE, invokes, shapes };
+    }
     const migrations = given.migrations.map((each, at, all) =>
       withChosenStates(each, () => this.#contextAfter(all.slice(0, at), { path, owner, shapes })),
     );
@@ -297,19 +307,26 @@ class Restoration implements RestoreResult {
     this.#addFields(added);
     this.#hasOtherFields ||= !shapes && listsOtherFields(this.#record, logicKey, machine);
     if (notNumber) this.notNumbers.push(notNumber);
-    const { kept, missing: invokes } = migrateChildren(fitting, active);
+    const { children, invokes } = this.#fitChildren(fitting, active, place);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));
     if (doubtful && snapshot.status === 'active') this.#unconverted ??= describeDoubtful(doubtful);
-    const children: RestorePlan['children'] = [];
-    snapshot.children = {};
     if (snapshot.ended) delete snapshot.ended;
+    const finished = finishedStatesOf(fitting, leaves, active);
+    return { path, owner, children, migrations, timers, delays, invokes, finished, shapes };
+  }
+
+  #fitChildren(fitting: SnapshotToRestore, active: readonly MachineStateNode[], place: ActorPlace) {
+    const { snapshot } = fitting;
+    const children: RestorePlan['children'] = [];
+    if (!hasKeys(snapshot.children) && active.every(({ invoke }) => invoke.length === 0)) return { children, invokes: NONE };
+    const { kept, missing: invokes } = migrateChildren(fitting, active);
+    snapshot.children = {};
     for (const child of kept) {
       snapshot.children[child.id] = child.record;
       const fit = () => this.#fitChild(child, fitting, place);
       children.push([child, explained(`its actor "${child.storedId}" does not fit`, fit)]);
     }
-    const finished = finishedStatesOf(fitting, leaves, active);
-    return { path, owner, children, migrations, timers, delays, invokes, finished, shapes };
+    return { children, invokes };
   }
 
   #fitChild(child: MigratedChild, parent: SnapshotToRestore, outer: ActorPlace): RestorePlan {
@@ -369,7 +386,7 @@ class Restoration implements RestoreResult {
       this.#timers.keep(source, target, event, migrated);
     }
     if (source._snapshot.status !== 'active') return;
-    this.skippedSchedules.push(...this.#timers.skippedOf(source, path, migrations));
+    if (this.#isMigrated) this.skippedSchedules.push(...this.#timers.skippedOf(source, path, migrations));
     for (const delay of delays) this.#addTimer(source, delay);
     for (const invoke of invokes) this.#addInvoke(source, invoke);
   }

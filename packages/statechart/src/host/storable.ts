@@ -5,6 +5,11 @@ import type { ActorIdPath } from './record.ts';
 
 export type Fields = Record<string, unknown>;
 
+export function hasKeys(object: object | undefined): boolean {
+  for (const _ in object) return true;
+  return false;
+}
+
 /** Marks a reference to a child in records of 0.2.0. */
 export const CHILD = 'xstate$$type';
 /** Marks a reference to any actor of the machine. */

@@ -249,4 +249,7 @@ export function replaceWithin<T>(
 }
 
 /** Keeps hidden fields. It returns an instance of a class as it is. */
-export const shallowCopyOf = <T extends object>(value: T): T => (WatchedObject.copyOf(value)?.object ?? value) as T;
+export function shallowCopyOf<T extends object>(value: T): T {
+  const isBare = Object.getPrototypeOf(value) === Object.prototype && Object.getOwnPropertySymbols(value).length === 0;
+  return isBare ? { ...value } : ((WatchedObject.copyOf(value)?.object ?? value) as T);
+}

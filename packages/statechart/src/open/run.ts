@@ -6,6 +6,7 @@ import type { SynodError } from '../errors.ts';
 import { takenTransitionsOf } from '../inspection.ts';
 import { checkSupported } from '../supported.ts';
 import { type ActorSteps, type CalledAction, STOP, type TreeActor } from '../tree/actor.ts';
+import { compiledSteps } from '../tree/steps.ts';
 import type { ActorDelivery, TreeDriver } from '../tree/system.ts';
 import { ActorTreeDraft } from './draft.ts';
 import {
@@ -107,8 +108,9 @@ export class StepExecution implements TreeDriver {
 
   /** The first snapshot of a machine. If it has an error, that is reported when the machine starts. */
   initialSnapshot(actor: TreeActor): State {
-    const own = this.#shared.instrumented(actor.logic as AnyStateMachine);
-    const compute = () => firstSnapshot(own, actor._actorScope, actor.options.input, this.#from);
+    const { machine, steps } = this.#shared.instrumented(actor.logic as AnyStateMachine);
+    const stepsOf = (each: AnyStateMachine) => (each === machine ? steps : compiledSteps(each));
+    const compute = () => firstSnapshot(machine, actor._actorScope, actor.options.input, this.#from, stepsOf);
     const { snapshot, failure } = this.#record.attempt(refOf(actor), compute);
     if (failure) this.#noteFailure(actor, failure);
     return snapshot;

@@ -1,7 +1,6 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, StateValue } from 'xstate';
 import { pathOf } from '../actor.ts';
-import { compiledSteps } from '../tree/steps.ts';
-import type { InstrumentedMachine } from './instrumented.ts';
+import type { ActorSteps } from '../tree/actor.ts';
 import { rebuildMachine } from './rebuild.ts';
 
 /** The state in which a machine starts in place of its initial one, as plain data. */
@@ -19,14 +18,16 @@ export interface StartingPoint {
 /**
  * Returns an actor's first snapshot. If the starting point of its root includes the actor, the timers and invoked
  * actors of the active states start, and eventless transitions are taken.
- * Entry actions do not run, because the context already has their results.
+ * Entry actions do not run, because the context already has their results. By default, XState takes these steps.
  */
 export function firstSnapshot(
-  { machine, steps }: Pick<InstrumentedMachine, 'machine' | 'steps'>,
+  machine: AnyStateMachine,
   scope: AnyActorScope,
   input: unknown,
   root: StartingPoint | undefined,
+  stepsOf: (machine: AnyStateMachine) => ActorSteps = (each) => each,
 ): AnyMachineSnapshot {
+  const steps = stepsOf(machine);
   const point = root && pointAt(root, pathOf(scope.self));
   if (!point) return steps.getInitialSnapshot(scope, input);
   const history = Object.entries(point.history ?? {});
@@ -37,7 +38,7 @@ export function firstSnapshot(
       history.map(([id, all]) => [id, all.map((each) => machine.getStateNodeById(each))]),
     ),
   });
-  const { children, status, error } = compiledSteps(entering(machine, resolved, point)).getInitialSnapshot(scope, input);
+  const { children, status, error } = stepsOf(entering(machine, resolved, point)).getInitialSnapshot(scope, input);
   const entered = Object.assign(resolved, { children, status, error });
   // For this event, XState takes only eventless transitions.
   return status === 'active' ? steps.transition(entered, { type: 'xstate.init', input }, scope) : entered;

@@ -54,7 +54,7 @@ export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecor
 export function startingAt(from: StartingPoint | undefined, machine: AnyStateMachine): AnyStateMachine {
   if (!from) return machine;
   const getInitialSnapshot: AnyStateMachine['getInitialSnapshot'] = (scope, input) =>
-    firstSnapshot({ machine, logic: machine }, scope, input, from);
+    firstSnapshot(machine, scope, input, from);
   return Object.assign(Object.create(machine), { getInitialSnapshot });
 }
 
