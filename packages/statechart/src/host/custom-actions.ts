@@ -58,18 +58,19 @@ export function placeAction(actor: TreeActor, action: CalledAction, copies: Acti
 /** Wraps a deferred action, so that `self.getSnapshot()` inside it returns the snapshot from when it was deferred. */
 export function asOfNow(actor: TreeActor, action: () => void, { data }: ActionCopies): () => void {
   const seen = actor._snapshot;
+  const shown = () => ({
+    ...seen,
+    get context() {
+      return data.of(Object(seen).context);
+    },
+  });
   return () => {
-    const latest = actor._snapshot;
-    actor._snapshot = {
-      ...seen,
-      get context() {
-        return data.of(Object(seen).context);
-      },
-    } as never;
+    actor.shownSnapshot = shown;
     try {
       action();
     } finally {
-      actor._snapshot = latest;
+      // The action may have ended the machine, which then shows its successor.
+      if (actor.shownSnapshot === shown) actor.shownSnapshot = undefined;
     }
   };
 }

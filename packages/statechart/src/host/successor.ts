@@ -17,7 +17,7 @@ export type Forward = (target: InternalActor, event: EventObject) => void;
 /** Connects ended actors to their successor. `last` has the snapshots from before their end. */
 export function connectSuccessor(last: ReadonlyMap<InternalActor, Snapshot<unknown>>, successor: Successor): Forward {
   for (const [actor, snapshot] of last) {
-    actor.getSnapshot = () => successor.snapshotOf(idPathOf(actor), snapshot) ?? actor._snapshot;
+    actor.shownSnapshot = () => successor.snapshotOf(idPathOf(actor), snapshot);
     if (actor.options.systemId) actor.system._set(actor.options.systemId, actor);
   }
   return (target, event) => {

@@ -72,6 +72,8 @@ export class TreeActor {
   /** The work that follows its current macrostep, or its start. */
   deferred: (() => void)[] | undefined;
   subscribers: Subscribers | undefined;
+  /** Lets a driver show the app's code another snapshot than the current one. */
+  shownSnapshot: (() => AnySnapshot | undefined) | undefined;
   /** These two belong to inspectors. */
   guardListeners: Set<StepListener> | undefined;
   stepWrapper: StepWrapper | undefined;
@@ -122,11 +124,11 @@ export class TreeActor {
 
   // biome-ignore lint/suspicious/noExplicitAny: the type of XState's `AnyActorRef`
   getSnapshot(): any {
-    return this._snapshot;
+    return this.shownSnapshot?.() ?? this._snapshot;
   }
 
   getPersistedSnapshot(options?: unknown): AnySnapshot {
-    return this.logic.getPersistedSnapshot(this._snapshot, options);
+    return this.logic.getPersistedSnapshot(this.getSnapshot(), options);
   }
 
   subscribe(...listeners: Parameters<typeof toObserver<AnySnapshot>>): Subscription {

@@ -13,7 +13,8 @@ import { machineOf, shapesWithHistory } from './random-chart.ts';
 /** The stored record. For states that cannot be stored, the refusal and the whole snapshot. */
 function stored(actor: HostedActor, { stopped }: StepTransaction): unknown {
   try {
-    return saveActor('a', actor, {}, stopped);
+    // The host does not see the assignments of XState's steps, so it copies their objects later, and may share fewer.
+    return { ...saveActor('a', actor, {}, stopped), traits: undefined };
   } catch (error) {
     expect(error).toMatchObject({ code: 'NOT_SERIALISABLE', details: { place: 'value' } });
     return [String(error), actor.snapshot.machine.getPersistedSnapshot(actor.snapshot)];
