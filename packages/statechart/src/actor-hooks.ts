@@ -1,5 +1,4 @@
 import type { AnyActorRef } from 'xstate';
-import type { StepWrapper } from './tree/actor.ts';
 
 /** The function through which a system delivers its actors' events. It marks the sender's place in a call stack. */
 export const relayFunctionOf = (system: object): (() => void) => Reflect.get(system, '_relay');
@@ -16,6 +15,9 @@ export function wrapActorActions(actor: AnyActorRef, around: (action: Executable
   const execute = scope.actionExecutor;
   scope.actionExecutor = (action) => around(action, () => execute(action));
 }
+
+/** Runs around the computation of a snapshot. `args` are those of `transition` or `getInitialSnapshot`. */
+export type StepWrapper = <T>(actor: object, step: () => T, isStart: boolean, args: readonly unknown[]) => T;
 
 /** Runs `around` for each snapshot that an actor of a tree computes. Returns false for one of XState's own actors. */
 export function wrapTreeSteps(actor: object, around: StepWrapper): boolean {

@@ -13,7 +13,7 @@ import {
 } from './builtins.ts';
 import { guardArgsOf, type MacrostepFrame, type SpawnFunction } from './frame.ts';
 import { type CompiledGuard, compileGuard } from './guards.ts';
-import type { ActionInstruction, CompiledAction } from './instruction.ts';
+import type { ActionInstruction, CompiledAction } from './frame.ts';
 import {
   type ActionSource,
   type ChartFunction,

@@ -9,7 +9,7 @@ import {
 } from '../xstate.ts';
 import { passToActionExecutor, type RaiseOptions } from './builtins.ts';
 import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from './frame.ts';
-import type { ActionInstruction } from './instruction.ts';
+import type { ActionInstruction } from './frame.ts';
 import type { ActionSource, ChartFunction, InvokeNode } from './nodes.ts';
 
 // Actions that involve other actors need a live actor. This module delegates them to XState, one action at a time.

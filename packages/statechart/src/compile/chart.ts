@@ -4,7 +4,7 @@ import { type Dialect, dialectOf, type MachineClass, machineClassOf } from '../d
 import { ActionCompiler } from './actions.ts';
 import type { LiveActors } from './actors.ts';
 import { type CompiledGuard, compileGuard } from './guards.ts';
-import type { ActionInstruction } from './instruction.ts';
+import type { ActionInstruction } from './frame.ts';
 import {
   type ActionSource,
   type GuardSource,

@@ -3,7 +3,7 @@ import type { TransitionRef } from '../chart.ts';
 import type { CompiledChart } from './chart.ts';
 import type { MacrostepFrame } from './frame.ts';
 import { type HistoryRead, type HistoryValue, PlannedHistory } from './history.ts';
-import type { ActionInstruction } from './instruction.ts';
+import type { ActionInstruction } from './frame.ts';
 import { isInFinalState, type StateNode, type TransitionNode } from './nodes.ts';
 import { EntrySet, exitSet, removeConflictingTransitions } from './sets.ts';
 

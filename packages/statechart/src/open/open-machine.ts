@@ -4,7 +4,7 @@ import { assert } from '../assert.ts';
 import { checkXState } from '../check-xstate.ts';
 import { isSynodError } from '../errors.ts';
 import { checkSupported } from '../supported.ts';
-import type { PrepareMachine } from './instrumented.ts';
+import type { PrepareMachine } from './shared-state.ts';
 import type { ActorTreeState, PureStepInput, PureStepResult, WholeAppOptions } from './open-world.ts';
 import { StepExecution } from './run.ts';
 import type { StartingPoint } from './starting-point.ts';

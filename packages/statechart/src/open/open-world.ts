@@ -1,9 +1,9 @@
 import type { AnyActorLogic, AnyActorRef, AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { parentOf } from '../actor.ts';
-import type { TransitionRef } from '../chart.ts';
 import type { WaitingDeadline } from '../waiting-deadline.ts';
 import type { DecisionCall } from './decisions.ts';
 import type { LogicKind } from './logic.ts';
+import type { ActorGuardOutcome, TakenTransition } from './outcomes.ts';
 
 /** A reference to the root machine or a descendant. Its state is in an `ActorTreeState`. */
 export type PureActorRef = AnyActorRef & {
@@ -85,20 +85,6 @@ export interface RecordedCustomAction {
   readonly context: Readonly<Record<string, unknown>>;
   /** Set if `runsAction` let it run. */
   readonly hasRun?: true;
-}
-
-/** A transition that an actor took. These objects are interned. */
-export interface TakenTransition {
-  readonly actor: string;
-  readonly transition: TransitionRef;
-}
-
-/** The outcome of a condition, or of the whole guard if `condition` is empty. These objects are interned. */
-export interface ActorGuardOutcome {
-  readonly actor: string;
-  readonly transition: TransitionRef;
-  readonly condition: string;
-  readonly outcome: boolean;
 }
 
 /** An event from one actor to another. */

@@ -1,7 +1,20 @@
 import type { TransitionRef } from '../chart.ts';
-import type { ActorGuardOutcome, TakenTransition } from './open-world.ts';
 
 // Interns guard outcomes and taken transitions, so that steps do not allocate them.
+
+/** A transition that an actor took. These objects are interned. */
+export interface TakenTransition {
+  readonly actor: string;
+  readonly transition: TransitionRef;
+}
+
+/** The outcome of a condition, or of the whole guard if `condition` is empty. These objects are interned. */
+export interface ActorGuardOutcome {
+  readonly actor: string;
+  readonly transition: TransitionRef;
+  readonly condition: string;
+  readonly outcome: boolean;
+}
 
 /** Interns the two outcomes of a guard or condition, per actor. */
 export class InternedOutcomes {

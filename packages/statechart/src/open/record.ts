@@ -4,16 +4,14 @@ import type { SynodError } from '../errors.ts';
 import { MAX_MICROSTEPS } from '../step.ts';
 import { microstepLoopError, type ThrownGuardError, toLocatedError } from './failures.ts';
 import type {
-  ActorGuardOutcome,
   ActorTreeState,
   PureActorRef,
   PureActorState,
   PureStepResult,
   SentEvent,
-  TakenTransition,
   WholeAppOptions,
 } from './open-world.ts';
-import type { InternedOutcomes, InternedTransitions } from './outcomes.ts';
+import type { ActorGuardOutcome, InternedOutcomes, InternedTransitions, TakenTransition } from './outcomes.ts';
 import type { ChartLocation } from './places.ts';
 
 const NONE: readonly never[] = [];

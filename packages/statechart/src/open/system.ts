@@ -7,7 +7,7 @@ import { type DecisionCall, reportEnqueueCalls } from './decisions.ts';
 import type { ThrownGuardError } from './failures.ts';
 import { isMachine } from './functions.ts';
 import { recordGuards } from './guards.ts';
-import type { InstrumentedMachine, PrepareMachine } from './instrumented.ts';
+import type { InstrumentedMachine, PrepareMachine } from './shared-state.ts';
 import { forbidMissingDelays, supplyActors } from './missing.ts';
 import type { WholeAppOptions } from './open-world.ts';
 import { InternedTransitions } from './outcomes.ts';

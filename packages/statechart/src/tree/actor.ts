@@ -8,6 +8,7 @@
 // actors of other systems. The class has no private members, so that `adopt` can turn one of XState's actors into one.
 
 import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Observer, Snapshot, Subscription } from 'xstate';
+import type { StepWrapper } from '../actor-hooks.ts';
 import type { StepListener } from '../open/guard-hooks.ts';
 import { toObserver } from '../xstate.ts';
 import { Subscribers } from './subscribers.ts';
@@ -35,9 +36,6 @@ export interface ActorOptions {
 
 /** The functions that compute the snapshots of an actor, and start its effects or its children. */
 export type ActorSteps = Pick<AnyActorLogic, 'transition' | 'getInitialSnapshot' | 'restoreSnapshot' | 'start'>;
-
-/** Runs around the computation of a snapshot. `args` are those of `transition` or `getInitialSnapshot`. */
-export type StepWrapper = <T>(actor: object, step: () => T, isStart: boolean, args: readonly unknown[]) => T;
 
 export type CalledAction = Parameters<AnyActorScope['actionExecutor']>[0];
 
