@@ -14,6 +14,7 @@ import {
   type PromiseStart,
   type RestoreResult,
   restoreActor,
+  SaveMemory,
   type StepTransaction,
   type Successor,
   saveActor,
@@ -40,6 +41,8 @@ import { validateEvent } from './validate-event.ts';
 
 const MANY_FINISHED = 200;
 
+const hasFinished = (actor: HostedActor['root']): boolean => actor.getSnapshot().status !== 'active';
+
 /** Runs any machine as XState's own actor, and feeds it messages, timers and the events of its effects. */
 export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
@@ -53,6 +56,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   readonly #options: CellOptions;
   readonly #policy: SavePolicy;
   readonly #schemas = schemasOf(this.protocol.machine);
+  #memory: SaveMemory | undefined;
   #isAudited = true;
   /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
   #queued = 0;
@@ -221,6 +225,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   protected release(): void {
     const { live } = this;
+    this.#memory = undefined;
     if (live && !this.#isAudited) this.#policy.audit(this.host, () => this.save());
     const successor = live && this.successor?.();
     this.waiting?.keep();
@@ -233,15 +238,18 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   /** @throws SynodError `NOT_SERIALISABLE`. */
   protected save(step = this.waiting): ActorRecord {
-    return saveActor(this.name, this.live as HostedActor, this.#options, step?.stopped, this.#policy.options);
+    const live = this.live as HostedActor;
+    return saveActor(this.name, live, this.#options, step?.stopped, this.#policy.options, this.#memory);
   }
 
   /** Saves the actor after a step, in a form that `store` accepts. If there is none, the step fails. */
   protected saveStep<T>(step: StepTransaction, store: (record: ActorRecord) => T): T | undefined {
     try {
+      this.#memory ??= new SaveMemory();
       const stored = this.#policy.fit(this.host, () => store(this.save(step)), this.live?.keeper?.mayLoseData);
-      this.#isAudited = this.#policy.hasAudited;
-      if (step.deliveries > 1) this.#checkChildren();
+      // An audit skips the objects that an earlier one has seen, although they may have gained hidden fields.
+      this.#isAudited = this.#policy.hasAudited && !this.#memory?.copies;
+      if (step.deliveries > 1 && [...step.touched].some(hasFinished)) this.#checkChildren();
       return stored;
     } catch (error) {
       step.failure = { error };
@@ -265,6 +273,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   ): () => StepTransaction {
     const { tracer } = this.host;
     this.#queued = 0;
+    this.#memory = undefined;
     this.place = seed === undefined ? undefined : { address: this.address, seed };
     this.trace = tracer.watched ? new ActorTrace(tracer, this.address, this.recovered) : undefined;
     const first = record ? this.#restore(record, dropped, isNew) : this.#create();

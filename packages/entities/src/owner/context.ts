@@ -12,6 +12,7 @@ import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedInbox } from '../table/batched-inbox.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { SpaceRules } from '../table/full-disk.ts';
+import type { PartPacker } from '../values/part-packer.ts';
 import type { CallLog } from './call-log.ts';
 import type { HostProgress } from './host-progress.ts';
 import type { ReceiverVersions } from './receiver-versions.ts';
@@ -97,6 +98,7 @@ export interface RowView {
   readonly host: EntityHost;
   readonly state: EntityState;
   readonly answers: readonly KeptAnswer[];
+  readonly packer: PartPacker;
   /** The store's epoch and timeline when the row was loaded; see `LoadCheck`. */
   epoch: string | undefined;
   timeline: string | undefined;

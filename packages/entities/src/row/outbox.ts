@@ -45,8 +45,9 @@ export class Outbox {
     yield* this.inline;
   }
 
+  /** Copies, because the bits change in place. */
   get pages(): PageReference[] {
-    return Array.from(this.#pages, ({ id, sent }) => ({ id, sent }));
+    return Array.from(this.#pages, ({ id, sent }) => ({ id, sent: new Uint8Array(sent) }));
   }
 
   /** An upper bound of the stored size of `pages`. */

@@ -29,16 +29,26 @@ export interface RetryLoop {
   readonly next: readonly string[];
 }
 
+type ChildRecord = ActorRecord['snapshot']['children'][string];
+
 const NONE: readonly never[] = [];
 
 export const childPathOf = (parents: readonly string[], id: string): string =>
   parents.length > 0 ? `${parents.join('/')}/${id}` : id;
 
+/** The steps that leave the timers alone share their list. A few timers are listed faster than they are looked up. */
+const listedTimers = new WeakMap<ActorRecord['timers'], EntityWaiting['timers']>();
+const MANY_TIMERS = 8;
+
 export function timersOf({ snapshot, timers }: ActorRecord): EntityWaiting['timers'] {
   if (timers.length === 0 || snapshot.status !== 'active') return NONE;
-  return timers
-    .map(({ source, id, event, dueAt }) => ({ id: id && childPathOf(source, id), event: event.type, dueAt }))
-    .sort((a, b) => a.dueAt - b.dueAt);
+  const listed =
+    listedTimers.get(timers) ??
+    timers
+      .map(({ source, id, event, dueAt }) => ({ id: id && childPathOf(source, id), event: event.type, dueAt }))
+      .sort((a, b) => a.dueAt - b.dueAt);
+  if (timers.length >= MANY_TIMERS) listedTimers.set(timers, listed);
+  return listed;
 }
 
 export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }): number {
@@ -54,15 +64,22 @@ interface PromiseRecords {
 }
 
 export function promisesOf(
-  { status, children = {} }: ActorRecord['snapshot'],
+  { status, children }: ActorRecord['snapshot'],
   records: PromiseRecords,
   parents: readonly string[] = NONE,
 ): EntityWaiting['promises'] {
-  if (status !== 'active' || Object.keys(children).length === 0) return NONE;
-  return Object.entries(children).flatMap(([key, { id: own = key, src, snapshot }]) => {
-    if (snapshot?.historyValue) return promisesOf(snapshot, records, [...parents, own]);
+  if (status !== 'active') return NONE;
+  let promises: EntityWaiting['promises'][number][] | undefined;
+  for (const key in children) {
+    const { id: own = key, src, snapshot } = children[key] as ChildRecord;
+    if (snapshot?.status !== 'active') continue;
+    if (snapshot.historyValue) {
+      const inner = promisesOf(snapshot, records, [...parents, own]);
+      if (inner.length > 0) promises = promises?.concat(inner) ?? [...inner];
+      continue;
+    }
     // An actor with effects stores its input, so that it can start again.
-    if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
+    if (!('input' in snapshot)) continue;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
     const failed = records.failures?.find((each) => each.id === id);
@@ -71,8 +88,10 @@ export function promisesOf(
       ...(failed.cause && { cause: failed.cause }),
       failures: failed.failures,
     };
-    return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
-  });
+    promises ??= [];
+    promises.push({ id, src, ...failure, ...(hasResult && { hasResult }) });
+  }
+  return promises ?? NONE;
 }
 
 /** A promise that is invoked anew has another run, so the failures of its predecessor count only in a loop. */

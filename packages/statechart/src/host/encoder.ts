@@ -4,6 +4,7 @@ import { SynodError } from '../errors.ts';
 import { isBytes, isError, isMap, isSet, localPrototypeOf } from '../realms.ts';
 import { receivedAt, senderOf } from '../sender.ts';
 import { temporalTypeOf } from '../temporal.ts';
+import type { EarlierCopies } from './earlier-copies.ts';
 import type { InternalActor } from './internals.ts';
 import { ErrorSalvage, thrownObjects } from './salvage.ts';
 import {
@@ -49,10 +50,14 @@ type PathKey = string | number | readonly [key: unknown, value: unknown] | { rea
 
 /** Copies values into their storable form. An object that occurs several times gets one copy. */
 export class StorageEncoder {
+  /** The number of values that it has copied. */
+  count = 0;
   readonly #actor: string;
   readonly #linkTo: (actor: InternalActor) => ActorLink | undefined;
   readonly #options: EncoderOptions | undefined;
   readonly #copies = new Map<object, unknown>();
+  /** Takes the place of `#copies`. */
+  readonly #earlier: EarlierCopies | undefined;
   /** The key at each depth on the way to the current value. It becomes text only for an error or a loss. */
   readonly #path: PathKey[] = ['', '', '', '', '', ''];
   #shared: Map<unknown, number> | undefined;
@@ -64,11 +69,18 @@ export class StorageEncoder {
   /** Set within an error. */
   #salvage: ErrorSalvage | undefined;
 
-  constructor(actor: string, linkTo: (actor: InternalActor) => ActorLink | undefined, options?: EncoderOptions) {
+  constructor(
+    actor: string,
+    linkTo: (actor: InternalActor) => ActorLink | undefined,
+    options?: EncoderOptions,
+    earlier?: EarlierCopies,
+  ) {
     this.#actor = actor;
     this.#linkTo = linkTo;
     this.#options = options;
     this.#ignoresRepeats = !!options?.omitsTraits && !options.onLoss;
+    this.#earlier = earlier;
+    earlier?.beginSave(!!options?.audits, (copy) => this.#share(copy));
   }
 
   /** @throws SynodError `NOT_SERIALISABLE` with the place of the value, for example `context.cart.items[2]`. */
@@ -77,6 +89,11 @@ export class StorageEncoder {
     this.#salvage = undefined;
     for (let at = 0; at < depth; at++) this.#path[at] = '';
     return this.#value(value, place, depth);
+  }
+
+  /** As `value`, but undefined for an object that needs a new copy. It spares the caller the text of a place. */
+  reused(value: unknown): unknown {
+    return typeof value === 'object' && value ? this.#earlier?.reuse(value, MAX_DEPTH, false) : undefined;
   }
 
   /** As `value`, but undefined for a value that cannot be stored. */
@@ -94,30 +111,42 @@ export class StorageEncoder {
   }
 
   #value(value: unknown, key: PathKey, depth: number): unknown {
+    this.count++;
     this.#path[depth] = key;
     if (typeof value === 'object') return value && this.#once(value, depth);
     if (typeof value === 'string') return escapeText(value);
     if (typeof value === 'function' || typeof value === 'symbol') this.#refuse(depth, `a ${typeof value}`);
     else if (Object.is(value, -0)) this.#noteTrait(depth, 'its sign');
-    else if (Number.isNaN(value)) this.#options?.onNaN?.(this.#place(depth, false));
+    else if (Number.isNaN(value)) this.#noteNaN(depth);
     return value;
   }
 
   #once(value: object, depth: number): unknown {
     if (depth > MAX_DEPTH) this.#refuse(depth, `a value that contains itself or has more than ${MAX_DEPTH} levels`);
     if (this.#isRepeat || this.#ignoresRepeats) return this.#object(value, depth);
-    const known = this.#copies.get(value) as Fields | undefined;
+    const earlier = this.#earlier;
+    const reused = earlier?.reuse(value, MAX_DEPTH - depth, depth > 0);
+    if (reused) return reused;
+    const known = (earlier ? earlier.copyOf(value) : this.#copies.get(value)) as Fields | undefined;
+    const firstPart = earlier?.beginCopy(depth) ?? 0;
+    if (this.#salvage || known) earlier?.spoil(depth);
     // A repeated object is walked again, because it may exceed the depth limit in this place.
     this.#isRepeat = known !== undefined;
     const copy = this.#object(value, depth);
     this.#isRepeat = false;
-    if (!known) this.#copies.set(value, copy);
+    if (!known && earlier) earlier.remember(value, copy, depth, firstPart);
+    else if (!known) this.#copies.set(value, copy);
     // The path of a running actor already identifies it.
     if (!known || (ACTOR in known && !known.status)) return copy;
-    this.#shared ??= new Map();
-    if (!this.#shared.has(known)) this.#shared.set(known, 2 * this.#shared.size + 2);
-    this.#noteTrait(depth, 'its identity with another field');
+    if (this.#options?.omitsTraits) this.#noteTrait(depth, 'its identity with another field');
+    else this.#share(known);
     return known;
+  }
+
+  #share(copy: unknown): void {
+    this.#hasTraits = true;
+    this.#shared ??= new Map();
+    if (!this.#shared.has(copy)) this.#shared.set(copy, 2 * this.#shared.size + 2);
   }
 
   #object(value: object, depth: number): unknown {
@@ -127,6 +156,7 @@ export class StorageEncoder {
     if (isActor(value)) {
       const { path, status } =
         this.#linkTo(value) ?? this.#refuse(depth, 'an actor outside this machine; keep its address');
+      if (status) this.#earlier?.spoil(depth);
       return { [ACTOR]: path, ...(status && { status }) };
     }
     if (prototype !== Object.prototype && prototype !== null) return this.#instance(value, depth);
@@ -137,7 +167,7 @@ export class StorageEncoder {
   #instance(value: object, depth: number): unknown {
     if (isDate(value)) {
       const copy = new Date(value);
-      if (Number.isNaN(copy.getTime())) this.#options?.onNaN?.(this.#place(depth, false));
+      if (Number.isNaN(copy.getTime())) this.#noteNaN(depth);
       return this.#audited(value, copy, depth);
     }
     if (isSet(value)) return this.#audited(value, new Set(this.#items([...value], depth)), depth);
@@ -167,6 +197,7 @@ export class StorageEncoder {
   }
 
   #thrown(value: object, depth: number): unknown {
+    this.#earlier?.spoil(depth);
     const salvage = new ErrorSalvage(this.#linkTo);
     const kept = salvage.select(value, this.#options?.errorBytes ?? ERROR_BYTES);
     const { lost } = salvage;
@@ -217,7 +248,13 @@ export class StorageEncoder {
     return copy;
   }
 
+  #noteNaN(depth: number): void {
+    this.#earlier?.spoil(depth);
+    this.#options?.onNaN?.(this.#place(depth, false));
+  }
+
   #noteTrait(depth: number, what: string): void {
+    this.#earlier?.spoil(depth);
     if (this.#options?.omitsTraits) this.#lose(depth, `${what}, for lack of space`);
     else this.#hasTraits = true;
   }
@@ -235,6 +272,7 @@ export class StorageEncoder {
   }
 
   #lose(depth: number, what: string): void {
+    this.#earlier?.spoil(depth);
     if (!this.#isRepeat) this.#options?.onLoss?.(this.#place(depth, false), what);
   }
 

@@ -93,7 +93,7 @@ export {
   type RetryPolicy,
   readRetryPolicies,
 } from './retry-policy.ts';
-export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
+export { type ActorTree, SaveMemory, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { finishedStatesOf } from './settle.ts';
 export type { ChartShape, MachineShape, StateShape } from './shape.ts';

@@ -116,11 +116,14 @@ export class OwnObjects {
 
   /** Lets the fields of `holder` refer to the copies of objects, not to their originals. */
   referToCopies(holder: Fields, keys: readonly string[]): void {
-    const seen = new Map<object, unknown>();
+    let seen: Map<object, unknown> | undefined;
     const ownOf = (part: object) => (this.has(part) ? part : this.#copies?.get(part)?.object);
     for (const key of keys) {
-      const value = replaceWithin(holder[key], ownOf, seen);
-      if (!Object.is(value, holder[key])) Reflect.set(holder, key, value);
+      const field = holder[key];
+      if (!isObject(field) || (isFlat(field) && !this.#copies?.has(field))) continue;
+      seen ??= new Map();
+      const value = replaceWithin(field, ownOf, seen);
+      if (value !== field) Reflect.set(holder, key, value);
     }
   }
 
@@ -199,6 +202,12 @@ export class OwnObjects {
     this.claim(restored);
     return restored;
   }
+}
+
+function isFlat(object: object): boolean {
+  if (object.constructor !== Object) return false;
+  for (const key in object) if (isObject((object as Fields)[key])) return false;
+  return true;
 }
 
 const isData = (item: object): boolean =>

@@ -1,11 +1,10 @@
-import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
-import { SynodError } from '../errors.ts';
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { EarlierCopies } from './earlier-copies.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
 import { handlesEvent } from './fit-names.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
 import { currentShapeOf, type Versions } from './migration.ts';
-import { declarationOf, logicKeyOf } from './outline.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
@@ -17,19 +16,17 @@ import {
   type SnapshotRecord,
   type TimerRecord,
 } from './record.ts';
+import { type LivingActors, type RecordPlace, RecordPlaces, ROOT_PATH } from './record-places.ts';
 import type { SchedulePositions } from './schedule-positions.ts';
 import type { HostedTimer } from './scheduler.ts';
 import { ActorLink, escapeId, escapeText } from './storable.ts';
 
 /** A machine with its children and timers at one moment. */
-export interface ActorTree {
-  readonly root: InternalActor;
-  readonly living: Iterable<InternalActor>;
+export interface ActorTree extends LivingActors {
   readonly timers: readonly HostedTimer[];
   readonly unnamed: number;
   readonly fired?: FiredTimes | undefined;
   readonly positions?: SchedulePositions | undefined;
-  snapshotOf(actor: InternalActor): Snapshot<unknown>;
 }
 
 /**
@@ -43,7 +40,8 @@ export const saveActor = (
   versions: Versions = {},
   stopping: readonly InternalActor[] = [],
   options?: EncoderOptions,
-): ActorRecord => new Saving(name, tree, stopping, options).record(versions);
+  memory?: SaveMemory,
+): ActorRecord => new Saving(name, tree, stopping, options, options?.omitsTraits ? undefined : memory).record(versions);
 
 /** As `saveActor`, and also returns the path that each actor has in the record. */
 export function saveActorWithPaths(name: string, tree: ActorTree, versions: Versions) {
@@ -60,56 +58,75 @@ export function referencedActorsOf(tree: ActorTree, stopping: readonly InternalA
   return saving.referenced;
 }
 
-// A record stays in memory until the actor's next step.
-// Records share their empty parts, to spare the garbage collector.
-const ROOT_PATH: ActorIdPath = [];
+/** For a record with fewer values, remembering the copies costs more than it saves. */
+const MANY_VALUES = 128;
+
+/**
+ * What the saves of one tree remember, so that each record shares its unchanged parts with the last one.
+ *
+ * After an event to one of 400 children, the record has a new record of that child, and new objects on the way to it.
+ * The other 399, the list of timers and the root's context are those of the last record. Nothing may change a record.
+ */
+export class SaveMemory {
+  /** Set once a record has had many values. */
+  copies: EarlierCopies | undefined;
+  places: RecordPlaces | undefined;
+  timers: readonly TimerRecord[] = [];
+}
+
 const NO_FIELDS = Object.freeze({});
 
-interface SaveLocation {
-  readonly path: ActorIdPath;
-  readonly logicKey: string;
-  children: Map<string, InternalActor> | undefined;
-  readonly timerIds: (string | undefined)[];
-}
+const isSameList = (list: readonly unknown[], other: readonly unknown[]): boolean =>
+  list.length === other.length && list.every((item, at) => item === other[at]);
 
 class Saving {
   referenced: Set<InternalActor> | undefined;
   readonly #name: string;
   readonly #options: EncoderOptions | undefined;
   readonly #tree: ActorTree;
-  readonly #places = new Map<InternalActor, SaveLocation>();
+  readonly #memory: SaveMemory | undefined;
+  readonly #places: RecordPlaces;
+  readonly #hasSamePlaces: boolean;
   readonly #encoder: StorageEncoder;
-  #outlines: Record<string, readonly string[]> | undefined;
 
-  constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[], options?: EncoderOptions) {
+  constructor(
+    name: string,
+    tree: ActorTree,
+    stopping: readonly InternalActor[],
+    options?: EncoderOptions,
+    memory?: SaveMemory,
+  ) {
     this.#name = name;
     this.#options = options;
     this.#tree = tree;
-    this.#encoder = new StorageEncoder(name, (actor) => this.#linkTo(actor), options);
-    this.#add(tree.root, ROOT_PATH, '');
-    // Add the running children that the snapshot omits. If `spawnChild` repeats an id or gives none, XState lists
-    // only the last child.
-    for (const actor of tree.living) {
-      const parent = actor._parent && this.#places.get(actor._parent);
-      if (!parent || this.#places.has(actor) || stopping.includes(actor)) continue;
-      if (tree.snapshotOf(actor).status !== 'active') continue;
-      this.#addChild(parent, `${actor.id} (${parent.children?.size ?? 0})`, actor);
-    }
+    this.#memory = memory;
+    const earlier = memory?.places;
+    // A save that throws leaves its places half filled, so the memory gets them back only at the end.
+    if (memory) memory.places = undefined;
+    this.#places = earlier?.isCurrent(stopping) ? earlier : new RecordPlaces(tree, stopping, earlier);
+    this.#hasSamePlaces = this.#places === earlier;
+    if (!this.#hasSamePlaces) memory?.copies?.outdatePaths();
+    this.#encoder = new StorageEncoder(name, (actor) => this.#linkTo(actor), options, memory?.copies);
   }
 
   record(versions: Versions): ActorRecord {
     const { version: machineVersion = 1 } = versions;
-    const { root, unnamed, fired, positions } = this.#tree;
-    const timers = this.#tree.timers
-      .filter(({ target }) => this.#places.has(target))
-      .map((timer, at) => this.#timer(timer, at));
-    const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
+    const { unnamed, fired, positions } = this.#tree;
+    const { root, outlines } = this.#places;
+    const timers = this.#timers();
+    const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root), timers };
     const shape = currentShapeOf(versions);
     if (shape) Object.assign(record, { shape: shape.id });
-    else if (this.#outlines) Object.assign(record, { outlines: this.#outlines });
+    else if (outlines) Object.assign(record, { outlines });
     if (fired) Object.assign(record, { fired });
     if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
     const traits = this.#encoder.traitsOf(record);
+    const memory = this.#memory;
+    if (memory?.copies) {
+      memory.copies.endSave();
+      memory.places = this.#places;
+      memory.timers = timers;
+    } else if (memory && this.#encoder.count + 4 * timers.length >= MANY_VALUES) memory.copies = new EarlierCopies();
     return traits ? Object.assign(record, { traits }) : record;
   }
 
@@ -118,54 +135,49 @@ class Saving {
   }
 
   #schedules(positions: SchedulePositions): ScheduleRecord[] {
-    return [...this.#places].flatMap(([actor, { path }]) =>
+    return [...this.#places.all].flatMap(([actor, { path }]) =>
       [...(positions.of(actor) ?? [])].map(([name, position]) => ({ source: path, name: escapeText(name), position })),
     );
   }
 
-  #add(actor: InternalActor, path: ActorIdPath, logicKey: string): void {
-    if (path.length > 0 && typeof actor.src !== 'string') throw unnamedLogic(path.join('/'));
-    const place: SaveLocation = { path, logicKey, children: undefined, timerIds: [] };
-    this.#places.set(actor, place);
-    const snapshot = this.#tree.snapshotOf(actor);
-    if (!isMachineSnapshot(snapshot)) return;
-    const listed = declarationOf(snapshot.machine)?.listed;
-    if (listed?.length) this.#outlines = { ...this.#outlines, [logicKey]: listed };
-    for (const key of Object.keys(snapshot.children))
-      if (snapshot.children[key]) this.#addChild(place, key, snapshot.children[key]);
+  #timers(): readonly TimerRecord[] {
+    const records: TimerRecord[] = [];
+    for (const timer of this.#tree.timers) {
+      const to = this.#places.get(timer.target);
+      if (to) records.push(this.#timer(timer, to, records.length));
+    }
+    return this.#memory && isSameList(records, this.#memory.timers) ? this.#memory.timers : records;
   }
 
-  #addChild(parent: SaveLocation, key: string, child: InternalActor): void {
-    parent.children ??= new Map();
-    parent.children.set(key, child);
-    this.#add(child, [...parent.path, escapeId(key)], logicKeyOf(parent.logicKey, child.src as string));
-  }
-
-  #timer(timer: HostedTimer, at: number): TimerRecord {
-    const { source, target, id, isReplaced, time, schedule, deadline, startedAt } = timer;
+  #timer(timer: HostedTimer, to: RecordPlace, at: number): TimerRecord {
+    const { source, id, isReplaced, record: last } = timer;
     const from = this.#places.get(source);
-    from?.timerIds.push(id);
-    if (timer.record && !isReplaced) return timer.record;
-    const record = {
-      // A replaced timer cannot be cancelled, so the actor that set it may have ended.
-      source: from?.path ?? ROOT_PATH,
-      target: (this.#places.get(target) as SaveLocation).path,
-      id: from && escapeId(id),
-      event: this.#encoder.value(timer.event, `timers[${at}].event`) as EventObject,
-      delayMs: timer.delayMs,
-      dueAt: timer.dueAt,
-    };
+    const isAfter = id?.startsWith(AFTER_TIMER_PREFIX);
+    if (from && isAfter) from.timerIds = [...(from.timerIds ?? []), id as string];
+    // The actors of one machine share the event of an `after`, which has only a type.
+    const event = isAfter
+      ? (last?.event ?? this.#encoder.value({ ...timer.event }, `timers[${at}].event`))
+      : (this.#encoder.reused(timer.event) ?? this.#encoder.value(timer.event, `timers[${at}].event`));
+    const isInPlace = last?.source === from?.path && last?.target === to.path;
+    if (isInPlace && last.event === event && !last.replaced && !isReplaced) return last;
+    const record = this.#newTimer(timer, from, to, event as EventObject, !!isAfter);
+    if (from && (isAfter || this.#memory?.copies)) timer.record = record;
+    return record;
+  }
+
+  #newTimer(timer: HostedTimer, from: RecordPlace | undefined, to: RecordPlace, event: EventObject, isAfter: boolean) {
+    const { id, delayMs, dueAt, time, schedule, deadline, startedAt } = timer;
+    // A replaced timer cannot be cancelled, so the actor that set it may have ended.
+    const source = from?.path ?? ROOT_PATH;
+    const record: TimerRecord = { source, target: to.path, id: from && escapeId(id), event, delayMs, dueAt };
     if (timer.isDeadline) Object.assign(record, { isDeadline: true }, time !== undefined && { time });
     if (schedule !== undefined) Object.assign(record, { schedule: escapeText(schedule) });
     if (startedAt !== undefined) Object.assign(record, { startedAt });
-    const isAfter = id?.startsWith(AFTER_TIMER_PREFIX);
     if (typeof deadline === 'string' && !isAfter) Object.assign(record, { deadline: escapeText(deadline) });
-    const receiver = isAfter ? undefined : this.#tree.snapshotOf(target);
+    const receiver = isAfter ? undefined : this.#tree.snapshotOf(to.actor);
     if (receiver && isMachineSnapshot(receiver) && handlesEvent(receiver.machine, timer.event.type))
       Object.assign(record, { isHandled: true });
-    if (isReplaced) return Object.assign(record, { replaced: true as const });
-    if (source === this.#tree.root && isAfter) timer.record = record;
-    return record;
+    return timer.isReplaced ? Object.assign(record, { replaced: true as const }) : record;
   }
 
   #linkTo(actor: InternalActor): ActorLink | undefined {
@@ -178,59 +190,83 @@ class Saving {
     return new ActorLink([...parent.path, escapeId(actor.id)], status === 'active' ? 'stopped' : status);
   }
 
-  /** `prefix` is the snapshot's path in error messages, such as `children.pay.`. */
-  #snapshot(actor: InternalActor, prefix: string): SnapshotRecord {
-    const snapshot = this.#tree.snapshotOf(actor);
-    if (isMachineSnapshot(snapshot)) return this.#machine(snapshot, this.#places.get(actor) as SaveLocation, prefix);
-    const persisted = actor.logic.getPersistedSnapshot(snapshot);
-    const place = prefix.slice(0, -1);
-    if (snapshot.status === 'active') return this.#encoder.value(persisted, place) as SnapshotRecord;
+  #snapshot(place: RecordPlace): SnapshotRecord {
+    const snapshot = this.#tree.snapshotOf(place.actor);
+    if (place.listed) return this.#machine(snapshot as AnyMachineSnapshot, place);
+    const persisted = place.actor.logic.getPersistedSnapshot(snapshot);
+    const reused = this.#encoder.reused(persisted);
+    if (reused) return reused as SnapshotRecord;
+    const name = place.prefix.slice(0, -1);
+    if (snapshot.status === 'active') return this.#encoder.value(persisted, name) as SnapshotRecord;
     // The parent has already consumed the result, so drop it if it cannot be stored (an SDK's object, for example).
-    return (this.#encoder.ifStorable(persisted, 0, place) ?? { status: snapshot.status }) as SnapshotRecord;
+    return (this.#encoder.ifStorable(persisted, 0, name) ?? { status: snapshot.status }) as SnapshotRecord;
   }
 
-  #machine(snapshot: AnyMachineSnapshot, place: SaveLocation, prefix: string): SnapshotRecord {
-    const { status, value, _nodes: nodes } = snapshot;
-    checkActiveStates(this.#name, snapshot, `${prefix}value`, this.#options);
-    const output = this.#encoder.value(snapshot.output, `${prefix}output`);
-    const error = this.#encoder.value(snapshot.error, `${prefix}error`);
-    const context = this.#encoder.value(snapshot.context, `${prefix}context`);
-    const invoked: string[] = [];
+  #field(value: unknown, { prefix }: RecordPlace, name: string): unknown {
+    return value === undefined ? value : (this.#encoder.reused(value) ?? this.#encoder.value(value, prefix + name));
+  }
+
+  #machine(snapshot: AnyMachineSnapshot, place: RecordPlace): SnapshotRecord {
+    const last = place.snapshot === snapshot ? place.record : undefined;
+    if (!last) checkActiveStates(this.#name, snapshot, `${place.prefix}value`, this.#options);
+    const { timerIds } = place;
+    place.timerIds = undefined;
+    const output = this.#field(snapshot.output, place, 'output');
+    const error = this.#field(snapshot.error, place, 'error');
+    const context = this.#field(snapshot.context, place, 'context');
+    const children = place.children ? this.#children(snapshot, place, place.children) : NO_FIELDS;
+    const hasSameValues = last && last.context === context && last.output === output && last.error === error;
+    if (hasSameValues && last.children === children && hasSameTimers(place.afterIds, last, timerIds)) return last;
     const ended: string[] = [];
-    for (const { invoke, after } of nodes) {
-      for (const { id } of invoke) (place.children?.has(id) ? invoked : ended).push(id);
-      for (const { eventType } of after) if (!place.timerIds.includes(eventType)) ended.push(eventType);
-    }
-    const children: Record<string, ChildRecord> = place.children ? {} : NO_FIELDS;
-    for (const [id, child] of place.children ?? []) {
-      const { systemId, syncSnapshot, owner } = child.options;
-      const own = this.#snapshot(child, `${prefix}children.${id}.`);
-      const record: ChildRecord = {
-        src: child.src as string,
-        systemId: escapeId(systemId),
-        syncSnapshot,
-        snapshot: own,
-      };
-      if (invoked.includes(id)) record.invoked = true;
-      if (owner) record.owner = escapeId(owner);
-      if (child.id !== id) record.id = escapeId(child.id);
-      if (snapshot.children[id] !== child) record.unlisted = true;
-      children[escapeId(id)] = record;
+    place.afterIds = undefined;
+    for (const { invoke, after } of snapshot._nodes) {
+      for (const { id } of invoke) if (!snapshot.children[id]) ended.push(id);
+      for (const { eventType } of after) {
+        place.afterIds = [...(place.afterIds ?? []), eventType];
+        if (!timerIds?.includes(eventType)) ended.push(eventType);
+      }
     }
     let historyValue: SnapshotRecord['historyValue'] = NO_FIELDS;
     for (const key of Object.keys(snapshot.historyValue)) {
       if (historyValue === NO_FIELDS) historyValue = {};
       historyValue[key] = snapshot.historyValue[key]?.map(({ id }) => ({ id })) ?? [];
     }
+    const { status, value } = snapshot;
     const record = { status, output, error, value, historyValue, context, children } as SnapshotRecord;
     if (ended.length > 0) record.ended = ended;
+    place.snapshot = snapshot;
+    place.record = record;
+    return record;
+  }
+
+  #children(snapshot: AnyMachineSnapshot, parent: RecordPlace, places: readonly RecordPlace[]) {
+    const invoked = snapshot._nodes.flatMap(({ invoke }) => invoke.map(({ id }) => id));
+    let last = this.#hasSamePlaces ? parent.record?.children : undefined;
+    for (const place of places) {
+      const { childRecord } = place;
+      place.childRecord = this.#child(place, invoked.includes(place.key));
+      if (place.childRecord !== childRecord) last = undefined;
+    }
+    if (last) return last;
+    const children: SnapshotRecord['children'] = {};
+    for (const { path, childRecord } of places) children[path.at(-1) as string] = childRecord as ChildRecord;
+    return children;
+  }
+
+  #child(place: RecordPlace, isInvoked: boolean): ChildRecord {
+    const { actor, childRecord: last, isUnlisted } = place;
+    const snapshot = this.#snapshot(place);
+    if (last?.snapshot === snapshot && !!last.invoked === isInvoked && !!last.unlisted === isUnlisted) return last;
+    const { systemId, syncSnapshot, owner } = actor.options;
+    const record: ChildRecord = { src: actor.src as string, systemId: escapeId(systemId), syncSnapshot, snapshot };
+    if (isInvoked) record.invoked = true;
+    if (owner) record.owner = escapeId(owner);
+    if (actor.id !== place.key) record.id = escapeId(actor.id);
+    if (isUnlisted) record.unlisted = true;
     return record;
   }
 }
 
-const unnamedLogic = (actor: string): SynodError =>
-  new SynodError(
-    'NOT_SERIALISABLE',
-    `The actor "${actor}" cannot be stored, because its logic has no name; list it in setup({ actors }) and spawn it by that name.`,
-    { details: { actor } },
-  );
+/** Whether the `after` timers that wait are those that a record does not list as ended. */
+const hasSameTimers = (all: readonly string[] | undefined, { ended }: SnapshotRecord, waiting?: readonly string[]) =>
+  !all || all.every((id) => !waiting?.includes(id) === !!ended?.includes(id));

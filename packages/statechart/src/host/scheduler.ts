@@ -18,7 +18,7 @@ export interface HostedTimer extends ActorDelivery, Timing {
    * cannot be cancelled.
    */
   isReplaced: boolean;
-  /** The stored form of an `after` timer of the root actor, which is the same in each step. */
+  /** Its form in the last record, which the next one may share. */
   record?: TimerRecord | undefined;
 }
 
@@ -58,6 +58,8 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   positions: SchedulePositions | undefined;
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
+  /** The values of `#armed`, by their `order`. */
+  readonly #ordered: Armed[] = [];
   #transaction: StepTransaction | undefined;
   #count = 0;
   /** The number of timers that have a `deadline`. */
@@ -82,7 +84,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
 
   /** The timers, in the order in which they were set. */
   get timers(): readonly HostedTimer[] {
-    this.#sorted ??= [...this.#armed.values()].sort((a, b) => a.order - b.order).map(({ timer }) => timer);
+    this.#sorted ??= this.#ordered.map(({ timer }) => timer);
     return this.#sorted;
   }
 
@@ -275,7 +277,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   clear(): void {
     for (const { handle } of this.#armed.values()) handle.cancel();
     this.#armed.clear();
-    this.#deadlines = 0;
+    this.#ordered.length = this.#deadlines = 0;
     this.#sorted = undefined;
   }
 
@@ -311,13 +313,20 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   }
 
   #put(armed: Armed): void {
+    this.#delete(armed.timer);
     this.#armed.set(placeOf(armed.timer), armed);
+    this.#ordered.splice(this.#ordered.findLastIndex(({ order }) => order < armed.order) + 1, 0, armed);
     if (armed.timer.deadline !== undefined) this.#deadlines++;
     this.#sorted = undefined;
   }
 
   #delete(timer: HostedTimer): void {
-    if (this.#armed.delete(placeOf(timer)) && timer.deadline !== undefined) this.#deadlines--;
+    const place = placeOf(timer);
+    const armed = this.#armed.get(place);
+    if (!armed) return;
+    this.#armed.delete(place);
+    this.#ordered.splice(this.#ordered.indexOf(armed), 1);
+    if (armed.timer.deadline !== undefined) this.#deadlines--;
     this.#sorted = undefined;
   }
 

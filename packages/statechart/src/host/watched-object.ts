@@ -20,8 +20,8 @@ interface Kind<T> {
   write(object: T, contents: Contents): void;
 }
 
-/** Faster than `Object.is`. It takes -0 for 0. */
-const isSame = (a: unknown, b: unknown): boolean => a === b || Object.is(a, b);
+/** The same as `Object.is`, but faster. */
+const isSame = (a: unknown, b: unknown): boolean => (a === b && a !== 0) || Object.is(a, b);
 
 function isSameList(list: ArrayLike<unknown>, other: ArrayLike<unknown>): boolean {
   if (list.length !== other.length) return false;

@@ -20,7 +20,7 @@ import {
 } from '../../row/state.ts';
 import { entityLabel, entityUnreadableError } from '../../shared/errors.ts';
 import { idOfRow, isSideRowId, pageRowId } from '../../values/ids.ts';
-import { packTransient } from '../../values/values.ts';
+import { PartPacker } from '../../values/part-packer.ts';
 import type { EntityHost, RowLocation, RowView } from '../context.ts';
 import { noteStep, type RowStep } from '../step/step.ts';
 import { PendingHistory } from './pending-history.ts';
@@ -38,6 +38,7 @@ export class CachedRow implements RowView {
   state = ABSENT_ENTITY;
   outbox: Outbox | undefined;
   answers = NO_ANSWERS;
+  packer = new PartPacker();
   epoch: string | undefined;
   timeline: string | undefined;
   /** Set if the row cannot be decoded. */
@@ -93,6 +94,7 @@ export class CachedRow implements RowView {
   async adopt(stored: EntityRow | undefined): Promise<void> {
     this.wakeAt = stored?.wakeAt ?? null;
     this.details = stored?.details;
+    this.packer = new PartPacker();
     try {
       await this.#decode(stateOfRow(stored, this.label));
     } catch (error) {
@@ -212,11 +214,11 @@ export class CachedRow implements RowView {
   }
 
   #encode(): void {
-    let data = this.#packed ?? packTransient(this.state);
+    let data = this.#packed ?? this.packer.pack(this.state);
     const spilled =
       this.state.dropped &&
       spillDropped(this.state, data.length, this.#droppedRows ?? [], () => pageRowId(this.host.nextId()));
-    if (spilled) [this.state, data] = [spilled.state, packTransient(spilled.state)];
+    if (spilled) [this.state, data] = [spilled.state, this.packer.pack(spilled.state)];
     const { state, outbox, answers } = this;
     const { context } = this.host;
     let pages: RowValues['pages'] = spilled?.rows;
@@ -233,7 +235,7 @@ export class CachedRow implements RowView {
         ...(outbox?.referenceBytes && { pages: outbox.pages }),
         ...(answers.length > 0 && { answers: packAnswers(answers, state, free()) }),
       };
-      data = packTransient(content);
+      data = this.packer.pack(content);
     }
     const wakeAt = wakeColumnOf(context, state, this.unsent);
     this.#addWrite({

@@ -12,7 +12,6 @@ import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/
 import { sameRevisionsAt } from '../../row/same-revisions.ts';
 import { type EntityDraft, type EntityState, type OutboxMessage, versionOf } from '../../row/state.ts';
 import { createPatch } from '../../values/patch.ts';
-import { packTransient } from '../../values/values.ts';
 import type { RowView } from '../context.ts';
 import { asFailure, requestEntry, stepEntry } from './entries.ts';
 import { failuresAfter } from './failures.ts';
@@ -200,7 +199,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
       : undefined;
   const reason = row.isRecording ? reasonOf(before, input) : undefined;
   const step = stepTo(row, state, now, reason, effects);
-  step.packed = packTransient(state);
+  step.packed = row.packer.pack(state);
   checkSize(row, state, leastBytesOf(state, step.packed.length), messages);
   if (!before.actor || (isChange && !effects.isRestore)) checkFields(row.host.context, row.id, effects.record);
   step.messages = messages;
