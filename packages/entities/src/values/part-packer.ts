@@ -82,7 +82,9 @@ export class PartPacker {
     }
     const pieces: Piece[] = [];
     // The items from `start` on are not packed yet. Those before `full` fill a run, and the others weigh `weight`.
-    let [start, full, weight] = [0, 0, 0];
+    let start = 0;
+    let full = 0;
+    let weight = 0;
     const endRun = (end: number) => {
       if (end > start) pieces.push(runOf(items.slice(start, end), start, full > start));
       start = full = end;
@@ -107,7 +109,8 @@ export class PartPacker {
       weight += own;
       if (weight < this.#runBytes) continue;
       endRun(full);
-      [full, weight] = [at, 0];
+      full = at;
+      weight = 0;
     }
     endRun(items.length);
     return pieces;
@@ -158,7 +161,8 @@ function runOf(items: readonly unknown[], at: number, isFull: boolean): Piece {
 
 /** msgpackr's extension that defines a record, here under the first id. The list of its keys follows. */
 const RECORD_HEADER = [0xd4, 0x72, 0x40];
-const [ARRAY_32, MAP_32] = [0xdd, 0xdf];
+const ARRAY_32 = 0xdd;
+const MAP_32 = 0xdf;
 
 function headerOf(container: object, keys: readonly string[] | undefined): Uint8Array {
   if (keys) return new Uint8Array(Buffer.concat([Uint8Array.from(RECORD_HEADER), packTransient(keys)]));

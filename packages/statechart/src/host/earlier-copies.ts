@@ -8,7 +8,8 @@
 // object holds the same contents, and the copy of each object within it is current and not newer.
 
 import { isActor } from './storable.ts';
-import { WatchedObject } from './watched-object.ts';
+import type { ValueTraits } from './traits.ts';
+import { isSameList, WatchedObject } from './watched-object.ts';
 
 class CopiedObject extends WatchedObject {
   declare parts: readonly CopiedObject[];
@@ -35,6 +36,7 @@ export class EarlierCopies {
   #pathsSince = 0;
   /** The number of values that were remembered since unused objects were last forgotten. */
   #growth = 0;
+  #traits: { readonly shared: readonly unknown[]; readonly found: WeakMap<object, ValueTraits> } | undefined;
 
   /** `onRepeat` receives each earlier copy that the save uses more than once. An audit uses only audited copies. */
   beginSave(audits: boolean, onRepeat: (copy: unknown) => void): void {
@@ -93,6 +95,13 @@ export class EarlierCopies {
     if (copied.madeIn && !copied.isActor) copied.contents = copied.read();
     this.#growth += 1 + copied.contents.length;
     this.#parts.push(copied);
+  }
+
+  /** The traits that earlier saves have found for the same `shared` copies, in the same order. */
+  traitsFor(marks: ReadonlyMap<unknown, number> | undefined): WeakMap<object, ValueTraits> {
+    const shared = [...(marks?.keys() ?? [])];
+    if (!this.#traits || !isSameList(shared, this.#traits.shared)) this.#traits = { shared, found: new WeakMap() };
+    return this.#traits.found;
   }
 
   #isCurrent(copied: CopiedObject, levels: number): boolean {

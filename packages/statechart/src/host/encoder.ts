@@ -107,7 +107,7 @@ export class StorageEncoder {
 
   /** Returns the traits to store beside `encoded`, which is a result of `value` or holds such results. */
   traitsOf(encoded: unknown): ValueTraits | undefined {
-    return this.#hasTraits ? findTraits(encoded, this.#shared) : undefined;
+    return this.#hasTraits ? findTraits(encoded, this.#shared, this.#earlier?.traitsFor(this.#shared)) : undefined;
   }
 
   #value(value: unknown, key: PathKey, depth: number): unknown {

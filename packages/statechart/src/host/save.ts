@@ -20,10 +20,12 @@ import { type LivingActors, type RecordPlace, RecordPlaces, ROOT_PATH } from './
 import type { SchedulePositions } from './schedule-positions.ts';
 import type { HostedTimer } from './scheduler.ts';
 import { ActorLink, escapeId, escapeText } from './storable.ts';
+import { isObject, isSameList, shallowCopyOf } from './watched-object.ts';
 
 /** A machine with its children and timers at one moment. */
 export interface ActorTree extends LivingActors {
   readonly timers: readonly HostedTimer[];
+  readonly keeper?: { has(object: object): boolean } | undefined;
   readonly unnamed: number;
   readonly fired?: FiredTimes | undefined;
   readonly positions?: SchedulePositions | undefined;
@@ -76,8 +78,7 @@ export class SaveMemory {
 
 const NO_FIELDS = Object.freeze({});
 
-const isSameList = (list: readonly unknown[], other: readonly unknown[]): boolean =>
-  list.length === other.length && list.every((item, at) => item === other[at]);
+const isSimple = (value: unknown): boolean => !isObject(value) && !Number.isNaN(value) && !Object.is(value, -0);
 
 class Saving {
   referenced: Set<InternalActor> | undefined;
@@ -120,8 +121,8 @@ class Saving {
     else if (outlines) Object.assign(record, { outlines });
     if (fired) Object.assign(record, { fired });
     if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
-    const traits = this.#encoder.traitsOf(record);
     const memory = this.#memory;
+    const traits = this.#encoder.traitsOf(record);
     if (memory?.copies) {
       memory.copies.endSave();
       memory.places = this.#places;
@@ -142,27 +143,45 @@ class Saving {
 
   #timers(): readonly TimerRecord[] {
     const records: TimerRecord[] = [];
+    const memory = this.#memory;
     for (const timer of this.#tree.timers) {
-      const to = this.#places.get(timer.target);
-      if (to) records.push(this.#timer(timer, to, records.length));
+      const isSame = this.#hasSamePlaces && timer.recordedEvent === timer.event && !timer.isReplaced;
+      const record = isSame && timer.record && !timer.record.replaced ? timer.record : this.#timer(timer, records.length);
+      if (record) records.push(record);
     }
-    return this.#memory && isSameList(records, this.#memory.timers) ? this.#memory.timers : records;
+    return memory && isSameList(records, memory.timers) ? memory.timers : records;
   }
 
-  #timer(timer: HostedTimer, to: RecordPlace, at: number): TimerRecord {
-    const { source, id, isReplaced, record: last } = timer;
-    const from = this.#places.get(source);
-    const isAfter = id?.startsWith(AFTER_TIMER_PREFIX);
+  #timer(timer: HostedTimer, at: number): TimerRecord | undefined {
+    const { id, isReplaced, record: last } = timer;
+    const from = this.#places.get(timer.source);
+    const to = this.#places.get(timer.target);
+    if (!to) return undefined;
+    const isAfter = !!id?.startsWith(AFTER_TIMER_PREFIX);
     if (from && isAfter) from.timerIds = [...(from.timerIds ?? []), id as string];
-    // The actors of one machine share the event of an `after`, which has only a type.
-    const event = isAfter
-      ? (last?.event ?? this.#encoder.value({ ...timer.event }, `timers[${at}].event`))
-      : (this.#encoder.reused(timer.event) ?? this.#encoder.value(timer.event, `timers[${at}].event`));
-    const isInPlace = last?.source === from?.path && last?.target === to.path;
+    const event = this.#eventOf(timer, isAfter, at);
+    const isInPlace = last?.source === (from?.path ?? ROOT_PATH) && last.target === to.path;
     if (isInPlace && last.event === event && !last.replaced && !isReplaced) return last;
-    const record = this.#newTimer(timer, from, to, event as EventObject, !!isAfter);
-    if (from && (isAfter || this.#memory?.copies)) timer.record = record;
+    const record = this.#newTimer(timer, from, to, event as EventObject, isAfter);
+    if (isAfter || this.#memory?.copies) timer.record = record;
     return record;
+  }
+
+  /**
+   * No step can change an event that has only simple values and is in no context, so it is encoded once. Its timer
+   * fires with a copy, so it does not matter whether other timers have the same object.
+   */
+  #eventOf(timer: HostedTimer, isAfter: boolean, at: number): unknown {
+    const { event, record } = timer;
+    const encoder = this.#encoder;
+    if (isAfter) return record?.event ?? encoder.value({ ...event }, `timers[${at}].event`);
+    const remembers = !!this.#memory?.copies;
+    if (remembers && record && timer.recordedEvent === event) return record.event;
+    if (!remembers || !Object.values(event).every(isSimple) || this.#tree.keeper?.has(event) !== false)
+      return encoder.reused(event) ?? encoder.value(event, `timers[${at}].event`);
+    const copy = encoder.value(shallowCopyOf(event), `timers[${at}].event`);
+    timer.recordedEvent = event;
+    return copy;
   }
 
   #newTimer(timer: HostedTimer, from: RecordPlace | undefined, to: RecordPlace, event: EventObject, isAfter: boolean) {

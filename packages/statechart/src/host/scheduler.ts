@@ -20,6 +20,8 @@ export interface HostedTimer extends ActorDelivery, Timing {
   isReplaced: boolean;
   /** Its form in the last record, which the next one may share. */
   record?: TimerRecord | undefined;
+  /** The event of which `record` was made, if no step can change that. */
+  recordedEvent?: EventObject | undefined;
 }
 
 export interface TimerHost {
@@ -91,15 +93,10 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   /** The timers in the form of `system.getSnapshot()`. */
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
-    const entries = this.timers.map(
-      (
-        { delayMs: delay, dueAt, isReplaced, isDeadline, time, schedule, deadline, startedAt, record: _, ...timer },
-        at,
-      ) => [
-        keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
-        { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
-      ],
-    );
+    const entries = this.timers.map(({ source, target, event, id, delayMs: delay, dueAt, isReplaced }, at) => [
+      keyOf(source, id === undefined || isReplaced ? `#${at}` : id),
+      { source, target, event, id, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
+    ]);
     return { _scheduledEvents: Object.fromEntries(entries) };
   }
 
@@ -190,6 +187,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
       startedAt,
       isReplaced: false,
       record: undefined,
+      recordedEvent: undefined,
     };
     this.arm(timer, delayMs);
     if (this.transaction) this.transaction.isDirty = true;

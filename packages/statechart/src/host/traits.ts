@@ -20,19 +20,29 @@ export function addItems<T extends Set<unknown> | Map<unknown, unknown>>(target:
   return target;
 }
 
-/** Finds the traits of an encoded value. `shared` has the even mark of each object that occurs more than once. */
-export function findTraits(value: unknown, shared: ReadonlyMap<unknown, number> | undefined): ValueTraits | undefined {
+/**
+ * Finds the traits of an encoded value. `shared` has the even mark of each object that occurs more than once.
+ * `found` has the earlier results for the same marks, with 0 for an object without traits.
+ */
+export function findTraits(
+  value: unknown,
+  shared: ReadonlyMap<unknown, number> | undefined,
+  found?: WeakMap<object, ValueTraits>,
+): ValueTraits | undefined {
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? 1 : undefined;
+  const known = found?.get(value);
+  if (known !== undefined) return known || undefined;
   const mark = (shared?.get(value) ?? 0) + (Object.getPrototypeOf(value) ? 0 : 1);
   if (isBytes(value)) return mark || undefined;
   const parts = isMap(value) || isSet(value) ? itemsOf(value) : value;
   let traits: (string | ValueTraits)[] | undefined;
   for (const key of Array.isArray(parts) ? parts.keys() : Object.keys(parts)) {
-    const inner = key in parts ? findTraits(parts[key as never], shared) : 1;
+    const inner = key in parts ? findTraits(parts[key as never], shared, found) : 1;
     if (!inner) continue;
     traits ??= [mark];
     traits.push(key, inner);
   }
+  found?.set(value, traits ?? mark);
   return traits ?? (mark || undefined);
 }
 

@@ -23,7 +23,7 @@ interface Kind<T> {
 /** The same as `Object.is`, but faster. */
 const isSame = (a: unknown, b: unknown): boolean => (a === b && a !== 0) || Object.is(a, b);
 
-function isSameList(list: ArrayLike<unknown>, other: ArrayLike<unknown>): boolean {
+export function isSameList(list: ArrayLike<unknown>, other: ArrayLike<unknown>): boolean {
   if (list.length !== other.length) return false;
   for (let at = 0; at < list.length; at++) if (!isSame(list[at], other[at])) return false;
   return true;
