@@ -3,6 +3,7 @@ import pg from 'pg';
 import { JSON_OPTION, parseArgumentsOrExit, wholeNumberOrExit } from './arguments.ts';
 import { measureBesideDbos, measureEntitySql } from './entities/apps/measure.ts';
 import { buildEarlier } from './entities/builds.ts';
+import { measureEntityGrowth } from './entities/growth.ts';
 import { MANY_CLIENTS } from './entities/load.ts';
 import {
   type EntitiesBenchPlan,
@@ -23,6 +24,7 @@ const PARTS = {
   throughput: measureEntityThroughput,
   dbos: measureBesideDbos,
   step: measureEntityStep,
+  growth: measureEntityGrowth,
   history: measureEntityHistory,
   failover: measureEntityFailover,
   scale: measureEntityScale,
@@ -77,7 +79,7 @@ const COLUMNS: Columns = {
 const options = parseArgumentsOrExit({
   name: 'entities',
   about:
-    'Compares entities with DBOS and with hand-written code on PostgreSQL. Also measures the CPU time of a step, history, failover, queries, start time, memory, live streams and lists, and commits with the SQL of an app.',
+    'Compares entities with DBOS and with hand-written code on PostgreSQL. Also measures the CPU time of a step, also beside many timers and children, history, failover, queries, start time, memory, live streams and lists, and commits with the SQL of an app.',
   options: {
     only: { type: 'string', is: Object.keys(PARTS), multiple: true, about: 'run only this part; may be repeated' },
     store: { type: 'string', is: STORES, about: 'measure only this store; postgres includes the baseline' },
@@ -132,7 +134,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 const stores = STORES.filter((store) => store === (options.store ?? store));
 const parts = options.only ?? Object.keys(PARTS);
 const postgres =
-  stores.includes('postgres') && parts.some((part) => !['step', 'subscribers'].includes(part))
+  stores.includes('postgres') && parts.some((part) => !['step', 'growth', 'subscribers'].includes(part))
     ? await startPostgresServer()
     : undefined;
 const plan: EntitiesBenchPlan = {

@@ -99,6 +99,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
         { store: 'postgres', clients, perSecond: positive, ratio: positive },
       ]),
       step: [{ ratio: 1 }, { step: 'entities', ratio: positive }],
+      growth: [10, 1_000, 100, 1_600, 20, 400].map((size) => ({ size, ratio: positive })),
       history: [{ ratio: positive, longRatio: positive }],
       failover: [{ medianMs: positive }],
       dbos: ['order, 64 clients', 'order, one client', 'timer, 20 at once'].flatMap((work) => [

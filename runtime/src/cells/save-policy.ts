@@ -10,7 +10,10 @@ const SMALLER_FORMS: readonly EncoderOptions[] = [
   { errorBytes: 1_000, omitsTraits: true },
 ];
 
-/** An audit is slow. A machine gets one for its first steps, then at intervals, and when an actor leaves memory. */
+/**
+ * An audit is slow. A machine gets one for its first steps, then at intervals, and when an actor leaves memory.
+ * In a large actor, only the last of these looks again at the objects that an audit has seen and no step has changed.
+ */
 const FIRST_AUDITS = 256;
 const AUDIT_INTERVAL = 64;
 

@@ -88,7 +88,10 @@ export class Redactor {
   #actor(actor: ActorRecord): ActorRecord {
     const snapshot = this.#snapshot(actor.snapshot);
     if (actor.timers.length === 0 && snapshot === actor.snapshot) return actor;
-    const timers = actor.timers.map((timer) => ({ ...timer, event: this.#value(timer.event) }));
+    const timers = actor.timers.map((timer) => {
+      const event = this.#value(timer.event);
+      return event === timer.event ? timer : { ...timer, event };
+    });
     return { ...actor, snapshot, timers };
   }
 

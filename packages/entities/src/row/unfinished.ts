@@ -63,6 +63,11 @@ interface PromiseRecords {
   readonly runs?: readonly (ResultFields & { readonly id: string; readonly path: readonly string[] })[] | undefined;
 }
 
+function isEmpty(fields: object): boolean {
+  for (const _ in fields) return false;
+  return true;
+}
+
 export function promisesOf(
   { status, children }: ActorRecord['snapshot'],
   records: PromiseRecords,
@@ -74,7 +79,7 @@ export function promisesOf(
     const { id: own = key, src, snapshot } = children[key] as ChildRecord;
     if (snapshot?.status !== 'active') continue;
     if (snapshot.historyValue) {
-      const inner = promisesOf(snapshot, records, [...parents, own]);
+      const inner = isEmpty(snapshot.children) ? NONE : promisesOf(snapshot, records, [...parents, own]);
       if (inner.length > 0) promises = promises?.concat(inner) ?? [...inner];
       continue;
     }

@@ -65,7 +65,7 @@ export class PartPacker {
   /** `last` is the piece of the container that had this position. */
   #divide(container: object, at: number, last: Piece | undefined): Piece {
     const keys = container.constructor === Object ? Object.keys(container) : undefined;
-    const items = keys?.map((key) => container[key as never]) ?? itemsOf(container);
+    const items = keys ? Object.values(container) : itemsOf(container);
     const hasSameKeys = keys && last?.keys?.length === keys.length && startsWith(keys, 0, last.keys);
     const bytes = hasSameKeys ? last.bytes : headerOf(container, keys);
     const inner = this.#pieces(items, last?.inner ?? []);

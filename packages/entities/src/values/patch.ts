@@ -42,6 +42,7 @@ const SHORTCUT_DEPTH = 3;
 
 /** A shortcut for the most common items of a large context. It may return false for equal values. */
 function isPlainCopy(from: unknown, to: unknown, levels: number): boolean {
+  if (from === to && from !== 0) return true;
   if (typeof to !== 'object' || typeof from !== 'object' || !to || !from || levels === 0) return Object.is(from, to);
   if (Array.isArray(to)) {
     if (!Array.isArray(from) || from.length !== to.length) return false;

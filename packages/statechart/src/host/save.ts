@@ -76,6 +76,9 @@ export class SaveMemory {
   timers: readonly TimerRecord[] = [];
 }
 
+/** V8 clones an object of up to this many keys as one block. A wider one is built faster than it is cloned. */
+const MAX_CLONED_KEYS = 1_000;
+
 const NO_FIELDS = Object.freeze({});
 
 const isSimple = (value: unknown): boolean => !isObject(value) && !Number.isNaN(value) && !Object.is(value, -0);
@@ -258,17 +261,18 @@ class Saving {
     return record;
   }
 
-  #children(snapshot: AnyMachineSnapshot, parent: RecordPlace, places: readonly RecordPlace[]) {
+  #children(snapshot: AnyMachineSnapshot, parent: RecordPlace, places: RecordPlace[]) {
     const invoked = snapshot._nodes.flatMap(({ invoke }) => invoke.map(({ id }) => id));
-    let last = this.#hasSamePlaces ? parent.record?.children : undefined;
+    let changed = this.#hasSamePlaces ? [] : places;
     for (const place of places) {
       const { childRecord } = place;
       place.childRecord = this.#child(place, invoked.includes(place.key));
-      if (place.childRecord !== childRecord) last = undefined;
+      if (changed !== places && place.childRecord !== childRecord) changed.push(place);
     }
-    if (last) return last;
-    const children: SnapshotRecord['children'] = {};
-    for (const { path, childRecord } of places) children[path.at(-1) as string] = childRecord as ChildRecord;
+    if (changed.length === 0) return (parent.record as SnapshotRecord).children;
+    if (places.length > MAX_CLONED_KEYS) changed = places;
+    const children: SnapshotRecord['children'] = changed === places ? {} : { ...parent.record?.children };
+    for (const { path, childRecord } of changed) children[path.at(-1) as string] = childRecord as ChildRecord;
     return children;
   }
 
