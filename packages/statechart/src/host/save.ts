@@ -149,7 +149,8 @@ class Saving {
     const memory = this.#memory;
     for (const timer of this.#tree.timers) {
       const isSame = this.#hasSamePlaces && timer.recordedEvent === timer.event && !timer.isReplaced;
-      const record = isSame && timer.record && !timer.record.replaced ? timer.record : this.#timer(timer, records.length);
+      const record =
+        isSame && timer.record && !timer.record.replaced ? timer.record : this.#timer(timer, records.length);
       if (record) records.push(record);
     }
     return memory && isSameList(records, memory.timers) ? memory.timers : records;
