@@ -37,7 +37,8 @@ describe('the packer of rows', () => {
         entries[name] = next;
         const part = name === 'list' ? next.map(([, item]) => item) : new Map(next);
         value = { ...value, step, [name]: [{ part: name === 'fields' ? Object.fromEntries(next) : part }] };
-        const [bytes, whole] = [packer.pack(value), packTransient(value)];
+        const bytes = packer.pack(value);
+        const whole = packTransient(value);
         expect(Buffer.compare(packTransient(unpackBytes(bytes)), packTransient(unpackBytes(whole)))).toBe(0);
         expect(bytes.length).toBeLessThan(1.2 * whole.length);
       }

@@ -11,7 +11,7 @@ const counted = ({ context }: { context: { count: number } }) => ({ count: conte
 
 const child = createMachine({ context: () => ({ count: 0 }), on: { COUNT: { actions: assign(counted) } } });
 
-const machine = setup({ actors: { child } }).createMachine({
+const machine = setup({ types: { context: {} as { count: number } }, actors: { child } }).createMachine({
   context: { count: 0 },
   on: {
     COUNT: { actions: assign(counted) },

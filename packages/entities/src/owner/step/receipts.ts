@@ -69,6 +69,9 @@ export function withoutAppKey(request: NumberedRequest): NumberedRequest {
   return { ...request, operation: operation.sender ? { ...operation, key } : operation };
 }
 
+/** Unlike `push`, it leaves no spare room in a list that stays in memory. It is faster than `concat`. */
+const appended = <T>(list: readonly T[], item: T): T[] => list.toSpliced(list.length, 0, item);
+
 /** Records that `draft` is the result of a request. Without `isFirst`, an earlier step has recorded its key. */
 export function recordRequest(
   draft: EntityDraft,
@@ -96,10 +99,9 @@ export function recordRequest(
     else if (excess-- <= 0 && each.at >= now - MAX_REQUEST_AGE_MS) others.push(each);
     else draft.forgottenAt = Math.max(draft.forgottenAt, each.at);
   }
-  const applied = (own?.applied ?? []).filter((each) => each >= floor && each !== sequence).concat(sequence);
+  const applied = appended(own?.applied.filter((each) => each >= floor && each !== sequence) ?? [], sequence);
   const { revision } = draft;
-  // Unlike `push`, `concat` leaves no spare room in arrays that stay in memory.
-  draft.callers = others.concat({
+  draft.callers = appended(others, {
     caller,
     floor: Math.max(floor, own?.floor ?? 0),
     applied,

@@ -64,7 +64,10 @@ function encodeRow(
 ): Uint8Array {
   const values: unknown[] = [shard, revision, status, states, wakeAt];
   if (details) values.push(packDetails(details));
-  return Buffer.concat([Buffer.from(`${JSON.stringify(values)}\n`), data]);
+  const line = `${JSON.stringify(values)}\n`;
+  const row = Buffer.allocUnsafe(Buffer.byteLength(line) + data.length);
+  row.set(data, row.write(line));
+  return row;
 }
 
 function decodeRow(id: string, bytes: Uint8Array): EntityRow {
