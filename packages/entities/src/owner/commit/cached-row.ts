@@ -231,7 +231,8 @@ export class CachedRow implements RowView {
         pages = [...(pages ?? []), ...this.#pagesOf(outbox)];
       content = {
         ...state,
-        ...(outbox && { outbox: [...outbox.inline] }),
+        // A message gets its `version` in place, which the packer would miss.
+        ...(outbox && { outbox: Array.from(outbox.inline, (message) => ({ ...message })) }),
         ...(outbox?.referenceBytes && { pages: outbox.pages }),
         ...(answers.length > 0 && { answers: packAnswers(answers, state, free()) }),
       };
