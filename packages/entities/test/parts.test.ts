@@ -9,16 +9,10 @@ import { entities } from '../src/index.ts';
 import { PartPacker } from '../src/values/part-packer.ts';
 import { packTransient, unpackBytes } from '../src/values/values.ts';
 
-vi.mock('../src/values/values.ts', { spy: true });
-
 const itemsOf = (length: number) => Array.from({ length }, (_, at) => ({ sku: `article-${at}`, tags: [at] }));
 
-/** The bytes that `work` packs anew. */
-async function packedBy(work: () => unknown): Promise<number> {
-  const { mock } = vi.mocked(packTransient).mockClear();
-  await work();
-  return mock.results.reduce((sum, { value }) => sum + value.length, 0);
-}
+const objectsIn = (value: unknown): object[] =>
+  typeof value === 'object' && value ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
 
 describe('the packer of rows', () => {
   it('gives bytes that decode as those of a whole value do, and are about as long', () => {
@@ -46,13 +40,22 @@ describe('the packer of rows', () => {
     fc.assert(property, { seed: 1, numRuns: 25 });
   });
 
-  it('packs little of a queue that moves on, and keeps its size', async () => {
+  it('reads little of a queue that moves on, and keeps its size', () => {
     const packer = new PartPacker();
-    let queue = itemsOf(3_000);
+    const read = new Set<number>();
+    const itemAt = (at: number) => ({
+      get sku() {
+        read.add(at);
+        return `article-${at}`;
+      },
+    });
+    let queue = Array.from({ length: 3_000 }, (_, at) => itemAt(at));
     for (let step = 0; step < 3; step++) packer.pack({ queue });
     for (let step = 0; step < 300; step++) {
-      queue = [...queue.toSpliced(step % 2 ? 0 : (step * 97) % 3_000, 1), { sku: `new-${step}`, tags: [] }];
-      expect(await packedBy(() => packer.pack({ queue }))).toBeLessThan(12_000);
+      queue = [...queue.toSpliced(step % 2 ? 0 : (step * 97) % 3_000, 1), itemAt(3_000 + step)];
+      read.clear();
+      packer.pack({ queue });
+      expect(read.size).toBeLessThan(900);
     }
     expect(packer.pack({ queue }).length).toBeLessThan(1.05 * packTransient({ queue }).length);
   });
@@ -172,7 +175,7 @@ describe('a record that shares parts with the last one', () => {
       expect(memory.copies).toBeDefined();
       for (const [saved, copy] of earlier.slice(-8)) expect(structuredClone(saved)).toStrictEqual(copy);
     });
-    fc.assert(property, { seed: 1, numRuns: 30 });
+    fc.assert(property, { seed: 1, numRuns: 30, endOnFailure: true });
   });
 
   it('has new objects only on the way to a change', () => {
@@ -206,13 +209,14 @@ describe('a step of a large entity', () => {
       }
     }),
     on: {
+      REMIND: {},
       COUNT: { actions: assign({ count: ({ context }) => context.count + 1 }) },
       CANCEL: { actions: enqueueActions(({ enqueue }) => enqueue.cancel('t500')) },
       TELL: { actions: sendTo('c500', { type: 'HIT' }) },
     },
   });
 
-  it('packs a small part of its row, which restores as a whole', async () => {
+  it('gives the packer few new objects, and its row restores as a whole', async () => {
     const storage = createMemoryStorage();
     const open = async () => {
       const system = await createSystem({ node: 'a', storage });
@@ -220,14 +224,20 @@ describe('a step of a large entity', () => {
     };
     const { system, plan } = await open();
     await plan.create();
-    for (let step = 0; step < 5; step++) await plan.send({ type: 'COUNT' });
-    for (const type of ['COUNT', 'CANCEL', 'TELL'])
-      expect(await packedBy(() => plan.send({ type })), type).toBeLessThan(10_000);
+    const { mock } = vi.spyOn(PartPacker.prototype, 'pack');
+    await plan.send({ type: 'COUNT' });
+    for (const type of ['COUNT', 'CANCEL', 'TELL']) {
+      const known = new Set(objectsIn(mock.lastCall));
+      await plan.send({ type });
+      const objects = objectsIn(mock.lastCall);
+      expect(objects.length).toBeGreaterThan(8_000);
+      expect(objects.filter((each) => !known.has(each)).length, type).toBeLessThan(20);
+    }
     await system.shutdown();
     const later = await open();
     const { context, waiting } = await later.plan.send({ type: 'COUNT' });
     await later.system.shutdown();
-    expect(context).toEqual({ count: 7, items: itemsOf(2_000) });
+    expect(context).toEqual({ count: 3, items: itemsOf(2_000) });
     expect(waiting?.timers).toHaveLength(999);
   });
 });

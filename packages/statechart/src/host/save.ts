@@ -148,7 +148,7 @@ class Saving {
     const records: TimerRecord[] = [];
     const memory = this.#memory;
     for (const timer of this.#tree.timers) {
-      const isSame = this.#hasSamePlaces && timer.recordedEvent === timer.event && !timer.isReplaced;
+      const isSame = timer.recordedIn === this.#places && timer.recordedEvent === timer.event && !timer.isReplaced;
       const record =
         isSame && timer.record && !timer.record.replaced ? timer.record : this.#timer(timer, records.length);
       if (record) records.push(record);
@@ -164,6 +164,7 @@ class Saving {
     const isAfter = !!id?.startsWith(AFTER_TIMER_PREFIX);
     if (from && isAfter) from.timerIds = [...(from.timerIds ?? []), id as string];
     const event = this.#eventOf(timer, isAfter, at);
+    if (this.#memory?.copies) timer.recordedIn = this.#places;
     const isInPlace = last?.source === (from?.path ?? ROOT_PATH) && last.target === to.path;
     if (isInPlace && last.event === event && !last.replaced && !isReplaced) return last;
     const record = this.#newTimer(timer, from, to, event as EventObject, isAfter);

@@ -22,6 +22,8 @@ export interface HostedTimer extends ActorDelivery, Timing {
   record?: TimerRecord | undefined;
   /** The event of which `record` was made, if no step can change that. */
   recordedEvent?: EventObject | undefined;
+  /** The places of actors for which the paths of `record` hold. */
+  recordedIn?: object | undefined;
 }
 
 export interface TimerHost {
@@ -188,6 +190,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
       isReplaced: false,
       record: undefined,
       recordedEvent: undefined,
+      recordedIn: undefined,
     };
     this.arm(timer, delayMs);
     if (this.transaction) this.transaction.isDirty = true;
