@@ -92,11 +92,13 @@ const child = createMachine({
 
 const itemAt = ({ items }: Context, at: number) => items[at % items.length] as Context['items'][number];
 const change = (edit: (context: Context, at: number) => unknown) => ({
-  actions: assign(({ context, event }) => ({ other: edit(context, event.at) ?? context.other })) as never,
+  actions: assign(({ context, event }) => ({ other: edit(context as Context, event.at) ?? context.other })) as never,
 });
 const ODD_VALUES = [Number.NaN, -0, 0, new Date(5), new Map([[1, {}]]), Object.create(null), new Error('no'), 'text'];
 
-const parent = setup({ actors: { child, call: fromPromise(() => new Promise(() => {})) } }).createMachine({
+const call = fromPromise(() => new Promise(() => {}));
+
+const parent = setup({ types: { context: {} as Context }, actors: { child, call } }).createMachine({
   context: (): Context => ({ items: itemsOf(50) }),
   on: {
     ADD: { actions: assign({ items: ({ context }) => [...context.items, ...itemsOf(1)] }) },
