@@ -66,6 +66,7 @@ const IN_PAGES = '^packages/entities/src/(web/(client/)?[^/]+|progress/(logs|sho
 module.exports = {
   forbidden: [
     ...forbidden,
+    ...orderOfFolders('statechart'),
     ...orderOfFolders('protocol'),
     ...orderOfFolders('testgen'),
     ...orderOfFolders('entities'),

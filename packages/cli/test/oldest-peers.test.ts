@@ -87,9 +87,9 @@ async function passesDifferentialTests(app: string): Promise<void> {
   const alias = {
     '../../src/index.ts': built('statechart/dist/index.js'),
     '../../src/internal.ts': built('statechart/dist/internal.js'),
-    '../../src/errors.ts': built('statechart/dist/internal.js'),
-    '../../src/deadline.ts': built('statechart/dist/internal.js'),
-    '../../src/host/internal.ts': built('statechart/dist/host/internal.js'),
+    '../../src/base/errors.ts': built('statechart/dist/internal.js'),
+    '../../src/time/deadline.ts': built('statechart/dist/internal.js'),
+    '../../src/hosting.ts': built('statechart/dist/hosting.js'),
     '@synod/protocol/internal/observer': built('protocol/dist/observer/internal.js'),
     '@synod/protocol/internal/values': built('protocol/dist/values/internal.js'),
     '@synod/protocol': built('protocol/dist/index.js'),

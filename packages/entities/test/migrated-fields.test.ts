@@ -8,7 +8,7 @@ const FORMATS = [
   '../src/row/state.ts',
   '../src/row/run-result.ts',
   '../src/row/scan.ts',
-  '../../statechart/src/host/record.ts',
+  '../../statechart/src/values/record.ts',
 ];
 
 /** A migration converts or renames these fields, or their parts. */

@@ -1,4 +1,4 @@
-export { compile, compileLogic } from './compile/compile.ts';
-export type { Effect } from './effects.ts';
-export { engineFor } from './engine-for.ts';
-export { createEngine, type Engine, type Step, step } from './step.ts';
+export type { Effect } from './authoring/effects.ts';
+export { compile, compileLogic } from './step/compile.ts';
+export { engineFor } from './step/engine-for.ts';
+export { createEngine, type Engine, type Step, step } from './step/step.ts';

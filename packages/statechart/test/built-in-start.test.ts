@@ -17,7 +17,7 @@ registerHooks({
   },
 });
 const { fromCallback, fromPromise } = await import('xstate');
-const { builtInStartOf } = await import('../src/built-in-start.ts');
+const { builtInStartOf } = await import('../src/chart/built-in-start.ts');
 const promise = fromPromise(async () => 1);
 const logics = [promise, fromCallback(() => {}), { ...promise, start: (...args) => promise.start(...args) }];
 console.log(JSON.stringify({ isChanged: changes > 0, kinds: logics.map(builtInStartOf) }));

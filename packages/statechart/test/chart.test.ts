@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { and, assign, fromCallback, not, or, setup } from 'xstate';
-import { chartOf } from '../src/chart.ts';
+import { chartOf } from '../src/chart/chart.ts';
 
 describe('a chart', () => {
   const machine = setup({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkXState } from '../src/check-xstate.ts';
+import { checkXState } from '../src/base/check-xstate.ts';
 
 it('accepts the installed XState', () => {
   expect(() => checkXState()).not.toThrow();

@@ -1,10 +1,10 @@
 import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { VirtualEnvironment } from '../src/ambient/environment.ts';
+import { withWallClock } from '../src/ambient/wall-clock.ts';
 import { withVirtualEnvironment } from '../src/ambient/within.ts';
-import { isDate, isPlainDate } from '../src/dates.ts';
-import { StorageEncoder } from '../src/host/encoder.ts';
-import { withWallClock } from '../src/host/wall-clock.ts';
+import { isDate, isPlainDate } from '../src/base/dates.ts';
+import { StorageEncoder } from '../src/values/encoder.ts';
 
 const RealDate = Date;
 class Birthday extends Date {}

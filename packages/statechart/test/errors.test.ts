@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, it } from 'vitest';
-import { describeError, SynodError } from '../src/errors.ts';
+import { describeError, SynodError } from '../src/base/errors.ts';
 
 describe('describeError', () => {
   it.each([

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { fingerprintOf, hashOfText, isOtherRequest, keyReusedError } from '../src/fingerprint.ts';
-import { withSender } from '../src/sender.ts';
+import { withSender } from '../src/authoring/sender.ts';
+import { fingerprintOf, hashOfText, isOtherRequest, keyReusedError } from '../src/base/fingerprint.ts';
 
 class Decimal {
   readonly #digits: string;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, emit, enqueueActions, forwardTo, fromCallback, sendParent, sendTo } from 'xstate';
-import { outcomeOfStep } from '../src/host/internal.ts';
+import { outcomeOfStep } from '../src/hosting.ts';
 import { start } from './compile/hosted.ts';
 
 const wallet = (CREDIT: object) => createMachine({ on: { CREDIT } }, { guards: { isOpen: () => false } });

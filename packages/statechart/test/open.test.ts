@@ -12,16 +12,16 @@ import {
   raise,
   setup,
 } from 'xstate';
-import { type LogicKind, logicKindOf } from '../src/open/logic.ts';
-import { createPureMachine, snapshotOf } from '../src/open/open-machine.ts';
-import type { PureActorRef, PureTimer } from '../src/open/open-world.ts';
+import { type LogicKind, logicKindOf } from '../src/chart/logic.ts';
+import { createPureMachine, snapshotOf } from '../src/pure/open-machine.ts';
+import type { PureActorRef, PureTimer } from '../src/pure/open-world.ts';
 import {
   withFirstTimerFired,
   withoutTimersOf,
   withTimeElapsed,
   withTimerAdded,
   withTimerCancelled,
-} from '../src/open/timers.ts';
+} from '../src/pure/timers.ts';
 
 const silent = { subscribe: () => ({ unsubscribe: () => {} }) } as never;
 const kinds: readonly [LogicKind, AnyActorLogic | undefined][] = [

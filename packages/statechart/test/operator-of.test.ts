@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { and, createMachine, not, or } from 'xstate';
-import { chartOf } from '../src/chart.ts';
+import { chartOf } from '../src/chart/chart.ts';
 import { createEngine, engineFor } from '../src/index.ts';
 
 /** Renames a guard, as a minifier would. */

@@ -22,8 +22,8 @@ import {
   stateIn,
   stopChild,
 } from 'xstate';
-import { isIdle } from '../src/actor.ts';
-import { hookActorConstructor } from '../src/actor-hooks.ts';
+import { hookActorConstructor } from '../src/actors/actor-hooks.ts';
+import { isIdle } from '../src/actors/stand-ins.ts';
 import { TreeSystem } from '../src/tree/system.ts';
 
 // The undocumented XState fields that this package uses. If a new XState version fails here, update this package.

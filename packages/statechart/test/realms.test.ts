@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { isBytes, isError, isMap, isPlainObject, isPromise, isSet, localPrototypeOf } from '../src/realms.ts';
+import { isBytes, isError, isMap, isPlainObject, isPromise, isSet, localPrototypeOf } from '../src/base/realms.ts';
 
 const PREDICATES = { isPlainObject, isMap, isSet, isBytes, isError, isPromise };
 

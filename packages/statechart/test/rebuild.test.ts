@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { and, assign, createActor, fromCallback, fromPromise, not, setup } from 'xstate';
-import { type Chart, type ChartState, type ChartTransition, chartOf } from '../src/chart.ts';
-import { type PartConfig, rebuildMachine, type TransitionLocation } from '../src/open/rebuild.ts';
+import { type Chart, type ChartState, type ChartTransition, chartOf } from '../src/chart/chart.ts';
+import { type PartConfig, rebuildMachine, type TransitionLocation } from '../src/chart/rebuild.ts';
 
 const isBig = ({ context }: { context: { n: number } }): boolean => context.n > 1;
 const inline = fromCallback(() => {});

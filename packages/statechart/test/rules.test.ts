@@ -1,9 +1,9 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { createActor, type EventObject, setup } from 'xstate';
-import { AssertionError } from '../src/assert.ts';
+import type { Message } from '../src/authoring/message.ts';
+import { rulesFor } from '../src/authoring/rules.ts';
+import { AssertionError } from '../src/base/assert.ts';
 import { compile, createEngine } from '../src/index.ts';
-import type { Message } from '../src/message.ts';
-import { rulesFor } from '../src/rules.ts';
 
 type Address = `${string}@${string}`;
 type Asked = { readonly type: 'Ask'; readonly from: Address; readonly at: number; readonly limit: number };

@@ -12,9 +12,9 @@ import {
   SimulatedClock,
   setup,
 } from 'xstate';
-import { AssertionError } from '../src/assert.ts';
+import { AssertionError } from '../src/base/assert.ts';
+import type { GuardOutcome } from '../src/guards/guards.ts';
 import { createEngine, type Effect, step } from '../src/index.ts';
-import type { GuardOutcome } from '../src/open/guards.ts';
 
 /** Charts that exercise the XState internals on which step() relies. */
 const CHARTS: Record<string, AnyStateMachine> = {

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { isSame } from '../src/host/context-parts.ts';
-import { StorageDecoder } from '../src/host/decoder.ts';
-import { StorageEncoder } from '../src/host/encoder.ts';
-import { TEMPORAL_TYPES, temporalFrom, temporalOn, temporalTypeOf } from '../src/temporal.ts';
+import { TEMPORAL_TYPES, temporalFrom, temporalOn, temporalTypeOf } from '../src/base/temporal.ts';
+import { isSame } from '../src/values/context-parts.ts';
+import { StorageDecoder } from '../src/values/decoder.ts';
+import { StorageEncoder } from '../src/values/encoder.ts';
 
 const encode = (value: unknown) => new StorageEncoder('m', () => undefined).value(value, 'context');
 

@@ -12,7 +12,7 @@ import {
   sendParent,
   setup,
 } from 'xstate';
-import { saveActor } from '../src/host/internal.ts';
+import { saveActor } from '../src/hosting.ts';
 import { createPureMachine, GuardRecorder } from '../src/internal.ts';
 import { start } from './compile/hosted.ts';
 

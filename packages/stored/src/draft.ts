@@ -9,7 +9,6 @@ import {
   HostedActor,
   type HostedTimer,
   hasEffects,
-  type InternalActor,
   idPathOf,
   inRealTime,
   isNewWarning,
@@ -18,6 +17,7 @@ import {
   restoreActor,
   type StepTransaction,
   saveActorWithPaths,
+  type TreeActor,
   toPersistedSnapshot,
   unexpired,
   warnOfAdditions,
@@ -70,8 +70,8 @@ export class Draft implements ActorHost {
   /** Whether the row must be saved. */
   hasChanged = false;
   /** The arguments of the promises that were called before this step. */
-  readonly #restarts = new Map<InternalActor, PromiseStart>();
-  readonly #claimed = new Set<InternalActor>();
+  readonly #restarts = new Map<TreeActor, PromiseStart>();
+  readonly #claimed = new Set<TreeActor>();
   #isRestoring = false;
   #isClosed = false;
   #hasChangedMachine = false;
@@ -85,7 +85,7 @@ export class Draft implements ActorHost {
   /** The actions, warnings and sent events, in their order, until `runEffects` is called. */
   readonly #effects: (DeferredEffect | ((listener: EffectListener) => void))[] = [];
   /** The promises whose first call has its place among the effects, and has not been reached. */
-  readonly #uncalled = new Set<InternalActor>();
+  readonly #uncalled = new Set<TreeActor>();
   /** Collects the events that the effects send while they run. */
   #sent: (() => void)[] | undefined;
   #listener: EffectListener | undefined;
@@ -158,12 +158,12 @@ export class Draft implements ActorHost {
   }
 
   /** Whether a promise waits for its first call. */
-  isUncalled(actor: InternalActor): boolean {
+  isUncalled(actor: TreeActor): boolean {
     return !this.#restarts.has(actor);
   }
 
   /** Calls the promise after the save. */
-  claim(actor: InternalActor): void {
+  claim(actor: TreeActor): void {
     this.#claimed.add(actor);
     const start = this.#restarts.get(actor);
     if (start) this.afterSave((listener) => inRealTime(() => listener.call(start, this.work.runs.get(actor))));

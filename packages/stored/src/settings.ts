@@ -2,10 +2,10 @@ import { checkOptions, checkSupported, isMachine, SynodError } from '@synod/stat
 import {
   checkShape,
   checkVersions,
-  type InternalActor,
   type InvalidOption,
   readRetryPolicies,
   shapeCommand,
+  type TreeActor,
   warnOfUnknownNames,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
@@ -30,7 +30,7 @@ export interface Settings
   readonly testClock: (() => number) | undefined;
   readonly inspect: ((event: InspectionEvent) => void) | undefined;
   now(): number;
-  policyOf(actor: InternalActor): StoredPromisePolicy & { readonly timeoutMs: number };
+  policyOf(actor: TreeActor): StoredPromisePolicy & { readonly timeoutMs: number };
   /** Passes an error to `onError`. It never throws. */
   report(error: unknown, id: unknown): void;
 }

@@ -1,10 +1,10 @@
 import { isPromise, unlessThrown, withCaller } from '@synod/statechart/internal';
 import {
   type EventOutcome,
-  type InternalActor,
   outcomeOfStep,
   rejectPromise,
   resolvePromise,
+  type TreeActor,
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type ActionFailure, Draft } from './draft.ts';
@@ -204,7 +204,7 @@ function stepOfTimer(input: StepInput, draft: Draft): Step {
   }
 }
 
-const actorOf = ({ work }: Draft, id: string): InternalActor | undefined =>
+const actorOf = ({ work }: Draft, id: string): TreeActor | undefined =>
   [...work.runs].find(([, run]) => run.id === id)?.[0];
 
 /** The success of any call counts, but only the latest call may fail: a later one could still succeed. */
@@ -224,7 +224,7 @@ function stepOfCall(input: StepInput, draft: Draft, { run: claim, result, unsave
 }
 
 function stepOfResult(input: StepInput, draft: Draft, id: string, result: CallResult): Step {
-  const actor = actorOf(draft, id) as InternalActor;
+  const actor = actorOf(draft, id) as TreeActor;
   const settle = () => ('output' in result ? resolvePromise(actor, result.output) : rejectPromise(actor, result.error));
   try {
     draft.take(draft.live.transact(settle));
@@ -238,7 +238,7 @@ function stepOfResult(input: StepInput, draft: Draft, id: string, result: CallRe
 function failedRun(input: StepInput, id: string, cause: unknown, result: CallResult, keepsOutput = true): Step {
   const stepWith = (kept: Run['result'], remark: string) => {
     const draft = open(input);
-    const actor = actorOf(draft, id) as InternalActor;
+    const actor = actorOf(draft, id) as TreeActor;
     const error = noteFailure(draft, `The promise "${actor.id}"${remark}`, cause);
     draft.work.runs.set(actor, { ...(draft.work.runs.get(actor) as Run), error, result: kept });
     return finish(input, draft);

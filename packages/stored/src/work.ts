@@ -1,11 +1,11 @@
 import {
   type HostedTimer,
-  type InternalActor,
   idPathOf,
   migratedValue,
   type RestoreResult,
   StorageDecoder,
   StorageEncoder,
+  type TreeActor,
 } from '@synod/statechart/internal/host';
 import { randomId, writeId } from './ids.ts';
 import { Keys, type KeysRecord } from './keys.ts';
@@ -58,7 +58,7 @@ export const newRun = (now: number): Run => ({
 
 /** The work of one loaded row. */
 export class Work {
-  readonly runs = new Map<InternalActor, Run>();
+  readonly runs = new Map<TreeActor, Run>();
   failedTimers: readonly FailedTimer[];
   readonly keys: Keys;
   #marks: readonly string[];
@@ -81,7 +81,8 @@ export class Work {
 
   /** Why the first timer or promise has failed. */
   get error(): string | null {
-    for (const { error } of this.failedTimers.length > 0 ? this.failedTimers : this.runs.values()) if (error) return error;
+    for (const { error } of this.failedTimers.length > 0 ? this.failedTimers : this.runs.values())
+      if (error) return error;
     return null;
   }
 
@@ -115,7 +116,7 @@ export class Work {
   }
 
   /** Forgets the timers and promises that have ended, and gives each new promise a run. */
-  follow(timers: readonly HostedTimer[], promises: readonly InternalActor[], now: number): void {
+  follow(timers: readonly HostedTimer[], promises: readonly TreeActor[], now: number): void {
     if (this.failedTimers.length > 0)
       this.failedTimers = this.failedTimers.filter(({ timer }) => timers.some((each) => keyOf(each) === timer));
     for (const actor of this.runs.keys()) if (!promises.includes(actor)) this.runs.delete(actor);
@@ -123,7 +124,7 @@ export class Work {
   }
 
   /** `pathOf` gives the path of an actor in the record. @throws SynodError `NOT_SERIALISABLE`. */
-  toRecord(name: string, pathOf: (actor: InternalActor) => readonly string[] | undefined): WorkRecord {
+  toRecord(name: string, pathOf: (actor: TreeActor) => readonly string[] | undefined): WorkRecord {
     const runs = [...this.runs].map(([actor, { result, ...run }]) => ({
       ...run,
       path: pathOf(actor) ?? [],

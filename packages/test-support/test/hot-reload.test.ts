@@ -15,7 +15,7 @@ const EXPORTS = {
   'runtime/src/index.ts': 'createSystem, createLmdbStorage',
   'packages/entities/src/index.ts': 'entities',
   'packages/entities/src/stores/postgres/index.ts': 'postgresStore',
-  'packages/statechart/src/errors.ts': 'isSynodError, SynodError',
+  'packages/statechart/src/base/errors.ts': 'isSynodError, SynodError',
   'packages/rpc/src/errors.ts': 'RpcError',
   'packages/protocol/src/values/sequence.ts': 'Sequence',
   'packages/protocol/src/secrets/secret-marks.ts': 'declareSecrets, secretsOfEvent',

@@ -43,7 +43,7 @@ const MANY_FINISHED = 200;
 
 const hasFinished = (actor: HostedActor['root']): boolean => actor.getSnapshot().status !== 'active';
 
-/** Runs any machine as XState's own actor, and feeds it messages, timers and the events of its effects. */
+/** Runs any machine as a tree of actors, and feeds it messages, timers and the events of its effects. */
 export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
   abstract readonly defersEffects: boolean;
@@ -71,7 +71,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.#policy = SavePolicy.of(host, machine);
   }
 
-  /** XState's system of the machine, while it runs. */
+  /** The `system` of the machine's actors, while it runs. */
   get system(): object | undefined {
     return this.live?.root.system;
   }

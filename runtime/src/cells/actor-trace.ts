@@ -1,7 +1,7 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
 import { ActorObserver, asInspectionEvent } from '@synod/protocol/internal/observer';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
-import type { HostedActor } from '@synod/statechart/internal/host';
+import { type HostedActor, startedAmong } from '@synod/statechart/internal/host';
 import type { EventObject, InspectionEvent } from 'xstate';
 import { describeLogged } from '#platform';
 import type { ArrivedMessage } from '../mailbox.ts';
@@ -37,7 +37,8 @@ export class ActorTrace {
         originOf: (event) => (event === this.#origin?.event ? this.#origin : undefined),
       },
     });
-    for (const [actor, parent] of running?.started() ?? []) this.observer.adopt(actor as never, parent as never);
+    for (const actor of startedAmong(running?.living ?? []))
+      this.observer.adopt(actor as never, actor.options.parent as never);
   }
 
   present(): Iterable<TraceEvent> {

@@ -19,7 +19,7 @@ import type { CellOptions } from './types.ts';
 
 /**
  * Creates the cell for `logic`. Protocols run as pure functions, as do machines that only assign, raise, emit and use
- * delays. All other machines run as XState actors. `isDurable`: its snapshots outlive the process.
+ * delays. All other machines run as a tree of actors. `isDurable`: its snapshots outlive the process.
  * @throws SynodError `PROTOCOL_IMPURE`, `PROTOCOL_REQUIRED`, `PERSIST_REFUSED`, `MIGRATION_INVALID`, and as
  * `checkSupported` and `checkShape`.
  */
@@ -36,7 +36,7 @@ export function createCell(
     checkShape(logic, options, isDurable);
     if (options.migrate) warnOfUnknownNames(logic, options, host);
     if (!options.persist && hasRules(logic) && !liveActorReasonOf(logic)) throw protocolRequired(logic);
-    // A pure engine is preferred, because it is several times faster than XState's actors.
+    // A pure engine is preferred, because it is faster than a tree of actors.
     const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
     const engine = !mayBeRestored && pureEngineFor(logic);
     return engine ? new MachineCell(host, address, engine, options) : new HostingCell(host, address, logic, options);

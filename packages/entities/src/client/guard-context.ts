@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { type InternalActor, RestoredLinks, StorageDecoder } from '@synod/statechart/internal/host';
+import { RestoredLinks, StorageDecoder, type TreeActor } from '@synod/statechart/internal/host';
 import type { StoredSnapshot } from '../requests/requests.ts';
 
 /** The actor whose `getSnapshot` a guard has looked for last. */
@@ -41,7 +41,7 @@ export function contextForGuards({ context, output, traits }: StoredSnapshot): u
   const links = new RestoredLinks((path) => {
     const key = JSON.stringify(path);
     if (!actors.has(key)) actors.set(key, new KnownActor(path.at(-1)));
-    return actors.get(key) as unknown as InternalActor;
+    return actors.get(key) as unknown as TreeActor;
   });
   const copy = new StorageDecoder(true).value({ context, output }, [], traits) as StoredSnapshot;
   return links.linked(copy.context);

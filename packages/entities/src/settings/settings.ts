@@ -2,12 +2,7 @@ import { checkRedact, redactThrown, SecretCopies, SecretPolicy } from '@synod/pr
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
-import {
-  ArgumentSchemas,
-  checkShape,
-  checkVersions,
-  warnOfUnknownNames,
-} from '@synod/statechart/internal/host';
+import { ArgumentSchemas, checkShape, checkVersions, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';

@@ -1,4 +1,4 @@
-import { clockPatchesFor } from '../clock-patches.ts';
+import { clockPatchesFor } from './clock-patches.ts';
 import { ambientState } from './current.ts';
 import type { GlobalPatch } from './replacement.ts';
 import { parseDateAsUtc, withDefaultLocale } from './zone.ts';

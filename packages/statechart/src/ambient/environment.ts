@@ -1,4 +1,4 @@
-import { nextRandom, type RandomState, seedFrom } from '../random.ts';
+import { nextRandom, type RandomState, seedFrom } from '../base/random.ts';
 
 /** The start of virtual time for every machine: noon on a working day. */
 export const VIRTUAL_START_TIME = Date.UTC(2026, 0, 7, 12);

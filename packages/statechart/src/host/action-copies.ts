@@ -1,11 +1,11 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { describeLateChange, describeRefusedChange, nameOfAction } from '../changed-in-place.ts';
-import { SynodError } from '../errors.ts';
-import { objectsIn } from './copy-data.ts';
-import { DataCopies } from './data-copies.ts';
-import type { Fields } from './storable.ts';
-import { addItems } from './traits.ts';
-import { type Contents, replaceWithin } from './watched-object.ts';
+import { describeLateChange, describeRefusedChange, nameOfAction } from '../authoring/changed-in-place.ts';
+import { SynodError } from '../base/errors.ts';
+import { objectsIn } from '../values/copy-data.ts';
+import { DataCopies } from '../values/data-copies.ts';
+import type { Fields } from '../values/storable.ts';
+import { addItems } from '../values/traits.ts';
+import { type Contents, replaceWithin } from '../values/watched-object.ts';
 
 // A custom action runs after its step is stored, so it must not change the context. It gets a copy, which is made at
 // its place in the step. In `[mail, assign(…), log]`, `mail` therefore sees the context before the assignment, even if

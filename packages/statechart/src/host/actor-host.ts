@@ -1,5 +1,5 @@
 import type { EventObject, InspectionEvent } from 'xstate';
-import type { MachineHost } from '../place.ts';
+import type { MachineHost } from '../authoring/place.ts';
 import type { PromiseStart } from './contained-logic.ts';
 import type { ActorTree } from './save.ts';
 import type { TimerHost } from './scheduler.ts';

@@ -1,8 +1,8 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { describeError, SynodError } from '../errors.ts';
-import { misspeltName } from '../option-names.ts';
-import { isPlainObject } from '../realms.ts';
-import { describeIssues, fieldOfIssue, type SchemaIssue } from '../schema-issues.ts';
+import { describeError, SynodError } from '../base/errors.ts';
+import { misspeltName } from '../base/option-names.ts';
+import { isPlainObject } from '../base/realms.ts';
+import { describeIssues, fieldOfIssue, type SchemaIssue } from '../base/schema-issues.ts';
 
 type Issues = readonly SchemaIssue[];
 

@@ -1,7 +1,7 @@
 import type { AnyActorLogic, AnyStateMachine, EventObject } from 'xstate';
-import { isMachine } from '../open/functions.ts';
+import { isMachine } from '../chart/functions.ts';
+import { handlesEvent } from '../versions/fit-names.ts';
 import { ArgumentSchemas } from './argument-schemas.ts';
-import { handlesEvent } from './fit-names.ts';
 
 // A host applies the root's schemas. An event from outside that has none there gets that of a child to which it goes.
 

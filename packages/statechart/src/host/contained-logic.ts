@@ -1,21 +1,21 @@
 import type { AnyActorLogic } from 'xstate';
-import { builtInStartOf, hasCallbackTransition } from '../built-in-start.ts';
-import { describeChangedInput } from '../changed-in-place.ts';
-import { unlessThrown } from '../errors.ts';
-import { unusedMessageError, watchMessages } from '../returned-action.ts';
-import { catchRejection } from '../returned-promise.ts';
-import { fromCallback, fromPromise } from '../xstate.ts';
-import { copyData, objectsIn } from './copy-data.ts';
-import { DataCopies } from './data-copies.ts';
-import type { InternalActor } from './internals.ts';
-import { isObject } from './watched-object.ts';
+import { describeChangedInput } from '../authoring/changed-in-place.ts';
+import { unusedMessageError, watchMessages } from '../authoring/returned-action.ts';
+import { catchRejection } from '../authoring/returned-promise.ts';
+import { unlessThrown } from '../base/errors.ts';
+import { fromCallback, fromPromise } from '../base/xstate.ts';
+import { builtInStartOf, hasCallbackTransition } from '../chart/built-in-start.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import { copyData, objectsIn } from '../values/copy-data.ts';
+import { DataCopies } from '../values/data-copies.ts';
+import { isObject } from '../values/watched-object.ts';
 
 // XState does not see the errors of async callbacks and of abort listeners, so they would end the process.
 // Promises and callbacks get a copy of their input, which may hold objects of the context.
 
 /** The start of an actor of `fromPromise`. `create` is the app's function. */
 export interface PromiseStart {
-  readonly actor: InternalActor;
+  readonly actor: TreeActor;
   readonly args: Parameters<Parameters<typeof fromPromise>[0]>[0];
   readonly create: (args: object) => PromiseLike<unknown>;
   /** Contains the errors of the listeners of a signal that replaces `args.signal`. */
@@ -27,7 +27,7 @@ export interface PromiseStart {
 export interface Container {
   readonly isMuted: boolean;
   /** Receives an error of an effect that XState does not see. With `isFatal`, the actor cannot go on. */
-  onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void;
+  onStrayError(actor: TreeActor, error: unknown, isFatal: boolean): void;
   /** Receives the text that reports a change of a copy, which no step stores. */
   onLateChange(text: string): void;
   onPromise(start: PromiseStart): PromiseLike<unknown>;
@@ -39,7 +39,7 @@ export const isHostedPromise = (logic: AnyActorLogic): boolean => builtInStartOf
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
 
 /** The driver of a stored tree is its container. */
-const of = (actor: InternalActor): Container => actor.system.driver as unknown as Container;
+const of = (actor: TreeActor): Container => actor.system.driver as unknown as Container;
 
 /**
  * Returns logic that reports to the container of its actor.
@@ -59,13 +59,13 @@ export function containedLogic(logic: AnyActorLogic): AnyActorLogic {
 }
 
 /** Whether a change of an actor's input could have been meant for its parent's context. */
-function sharesWithContext({ _snapshot, _parent, options }: InternalActor): boolean {
+function sharesWithContext({ _snapshot, _parent, options }: TreeActor): boolean {
   const input: unknown = Object(_snapshot).input ?? options.input;
   return !objectsIn(input).isDisjointFrom(objectsIn(Object(_parent?._snapshot).context));
 }
 
 /** Calls the app's function. It fails if it makes a `sendToEntity`, and a change of its input may be reported. */
-function checkedCall(actor: InternalActor, call: PromiseStart['create'], args: object, container: Container) {
+function checkedCall(actor: TreeActor, call: PromiseStart['create'], args: object, container: Container) {
   const name = typeof actor.src === 'string' ? actor.src : actor.id;
   const machine: string = Object(actor._parent?.logic).id;
   const { input } = args as PromiseStart['args'];

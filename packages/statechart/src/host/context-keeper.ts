@@ -1,26 +1,27 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { SynodError } from '../errors.ts';
-import { isPlainObject } from '../realms.ts';
+import { SynodError } from '../base/errors.ts';
+import { isPlainObject } from '../base/realms.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import { isMachineSnapshot } from '../tree/actors.ts';
+import { ContextImage } from '../values/context-image.ts';
+import { newNaNs, numbersIn } from '../values/numbers.ts';
+import { type ChangeListener, OwnObjects } from '../values/own-objects.ts';
+import type { Fields } from '../values/storable.ts';
+import { type Contents, isObject, type WatchedObject } from '../values/watched-object.ts';
 import { ActionCopies, type ObjectChange, type OwnContexts } from './action-copies.ts';
-import { ContextImage } from './context-image.ts';
-import { newNaNs, numbersIn } from './fit-numbers.ts';
-import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { type ChangeListener, OwnObjects } from './own-objects.ts';
 import type { ActorTree } from './save.ts';
-import type { Fields } from './storable.ts';
 import type { StepTransaction } from './transaction.ts';
-import { type Contents, isObject, type WatchedObject } from './watched-object.ts';
 
-type Tree = Pick<ActorTree, 'timers'> & { readonly root?: InternalActor; readonly living: ReadonlySet<InternalActor> };
+type Tree = Pick<ActorTree, 'timers'> & { readonly root?: TreeActor; readonly living: ReadonlySet<TreeActor> };
 
 /** Whether an actor has a context of its own: a machine, or logic of `fromTransition`. */
-const keepsContext = ({ logic, _snapshot }: InternalActor): boolean =>
+const keepsContext = ({ logic, _snapshot }: TreeActor): boolean =>
   isMachineSnapshot(_snapshot) || (typeof logic.config === 'function' && !logic.start);
 
-const contextOf = (actor: InternalActor, snapshot: unknown = actor._snapshot): unknown =>
+const contextOf = (actor: TreeActor, snapshot: unknown = actor._snapshot): unknown =>
   snapshot && keepsContext(actor) ? Object(snapshot).context : undefined;
 
-function lostNumberError({ id, logic }: InternalActor, path: string): SynodError {
+function lostNumberError({ id, logic }: TreeActor, path: string): SynodError {
   const text = `The step turns the stored number or date "${path}" of "${(logic as AnyStateMachine).id ?? id}" into NaN; check the fields that it reads, such as those of the event.`;
   return new SynodError('VALUE_NOT_A_NUMBER', text);
 }
@@ -138,7 +139,7 @@ export class ContextKeeper implements OwnContexts {
   }
 
   /** Returns the snapshot of an actor that is no machine, with a context of its own. */
-  reduced<T extends object>(actor: InternalActor, snapshot: T): T {
+  reduced<T extends object>(actor: TreeActor, snapshot: T): T {
     if (!keepsContext(actor)) return snapshot;
     this.noteCode();
     if (snapshot !== actor._snapshot) this.#noteContext(contextOf(actor));
@@ -154,7 +155,7 @@ export class ContextKeeper implements OwnContexts {
 
   /**
    * As `takeStoredForm`, for a machine that is dropped. It frees its tables, which V8 would otherwise keep with
-   * XState's actors until a full collection.
+   * its actors until a full collection.
    */
   release(): void {
     this.takeStoredForm();
@@ -216,7 +217,7 @@ export class ContextKeeper implements OwnContexts {
   #contexts(): object[] {
     const { root, living } = this.#tree;
     const contexts: object[] = [];
-    // The root is undefined while XState constructs it, and not living once it has ended.
+    // The root is undefined while it is constructed, and not living once it has ended.
     for (const actor of !root || living.has(root) ? living : [root, ...living]) {
       const context = contextOf(actor);
       if (isObject(context)) contexts.push(context);

@@ -1,10 +1,15 @@
 // A plain actor runs a custom action at its place in the step. A stored one runs it after the save, on copies.
 
 import type { AnyStateMachine } from 'xstate';
-import { isSynodError } from '../errors.ts';
-import { isPromise } from '../realms.ts';
-import { describeReturnedAction, isReturnedAction, unusedMessageError, watchMessages } from '../returned-action.ts';
-import { catchRejection } from '../returned-promise.ts';
+import {
+  describeReturnedAction,
+  isReturnedAction,
+  unusedMessageError,
+  watchMessages,
+} from '../authoring/returned-action.ts';
+import { catchRejection } from '../authoring/returned-promise.ts';
+import { isSynodError } from '../base/errors.ts';
+import { isPromise } from '../base/realms.ts';
 import type { CalledAction, TreeActor } from '../tree/actor.ts';
 import type { ActionCopies } from './action-copies.ts';
 import type { Container } from './contained-logic.ts';
@@ -18,7 +23,8 @@ export interface ActionListener extends Pick<Container, 'onStrayError' | 'onLate
 /** Reports a returned action. For an async action, it returns a promise to which a rejection passes on. */
 function checkResult(actor: TreeActor, type: string, result: unknown, listener: ActionListener) {
   const check = (value: unknown, isLate: boolean) => {
-    if (isReturnedAction(value)) listener.onActionReturned(describeReturnedAction(type, Object(actor.logic).id), isLate);
+    if (isReturnedAction(value))
+      listener.onActionReturned(describeReturnedAction(type, Object(actor.logic).id), isLate);
   };
   if (!isPromise(result)) return void check(result, false);
   // A returned `sendToEntity` rejects the promise.
@@ -30,7 +36,11 @@ function checkResult(actor: TreeActor, type: string, result: unknown, listener: 
 }
 
 /** The rejection of an async action stays unhandled, as under `createActor`. */
-export function runAtOnce(actor: TreeActor, { type, exec, info, params }: CalledAction, listener: ActionListener): void {
+export function runAtOnce(
+  actor: TreeActor,
+  { type, exec, info, params }: CalledAction,
+  listener: ActionListener,
+): void {
   const result: unknown = exec?.(info, params);
   const pending = result !== undefined && checkResult(actor, type, result, listener);
   if (pending) listener.onActionPending(pending);

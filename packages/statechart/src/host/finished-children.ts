@@ -1,6 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import { actionsAndInvokesOf } from '../supported.ts';
-import type { InternalActor } from './internals.ts';
+import { actionsAndInvokesOf } from '../chart/supported.ts';
+import type { TreeActor } from '../tree/actor.ts';
 import { type ActorTree, referencedActorsOf } from './save.ts';
 import type { StepTransaction } from './transaction.ts';
 
@@ -15,15 +15,15 @@ const BATCH = 8;
  * The removal is undone with the step. The app must have no reference to the machine.
  */
 export function dropFinishedChildren(tree: ActorTree, step: StepTransaction): void {
-  let parents: Set<InternalActor> | undefined;
+  let parents: Set<TreeActor> | undefined;
   for (const { _parent, _snapshot } of step.touched)
     if (_parent && _snapshot.status !== 'active') parents = (parents ?? new Set()).add(_parent);
   if (parents) for (const parent of parents) dropChildrenOf(parent, tree, step);
 }
 
-function dropChildrenOf(parent: InternalActor, tree: ActorTree, step: StepTransaction): void {
+function dropChildrenOf(parent: TreeActor, tree: ActorTree, step: StepTransaction): void {
   const snapshot = parent._snapshot as AnyMachineSnapshot;
-  const all = Object.entries<InternalActor | undefined>(snapshot.children ?? {});
+  const all = Object.entries<TreeActor | undefined>(snapshot.children ?? {});
   if (all.length < BATCH) return;
   const namedIds = namedIdsOf(snapshot.machine);
   const invoked = snapshot._nodes.flatMap(({ invoke }) => invoke.map(({ id }) => id));

@@ -1,38 +1,38 @@
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
-import { nameUnnamed } from '../actor.ts';
-import { assert } from '../assert.ts';
-import { setDueTime } from '../due-time.ts';
-import { SynodError } from '../errors.ts';
-import { setHost } from '../place.ts';
-import { MAX_HOSTED_STEPS } from '../step.ts';
-import { refuseXState6 } from '../supported.ts';
-import { type ActorSteps, asRef, type CalledAction, NOT_STARTED, RUNNING, STOP, STOPPED, TreeActor } from '../tree/actor.ts';
+import { nameUnnamed } from '../actors/stand-ins.ts';
+import { inRealTime, withWallClock } from '../ambient/wall-clock.ts';
+import { setHost } from '../authoring/place.ts';
+import { assert } from '../base/assert.ts';
+import { SynodError } from '../base/errors.ts';
+import { refuseXState6 } from '../chart/supported.ts';
+import { MAX_HOSTED_STEPS } from '../step/step.ts';
+import { setDueTime } from '../time/due-time.ts';
+import { type ActorSteps, asRef, type CalledAction, RUNNING, STOP, STOPPED, TreeActor } from '../tree/actor.ts';
+import { descendantAt, hasEffects, isMachineSnapshot } from '../tree/actors.ts';
 import { stepsOf } from '../tree/steps.ts';
 import { type ActorDelivery, restartLogic, type TreeDriver, TreeSystem } from '../tree/system.ts';
+import { thrownObjects } from '../values/salvage.ts';
+import { shallowCopyOf } from '../values/watched-object.ts';
 import type { ActorHost } from './actor-host.ts';
 import { eventForChild } from './child-schemas.ts';
 import { type Container, containedLogic, isHostedPromise, type PromiseStart } from './contained-logic.ts';
 import { ContextKeeper } from './context-keeper.ts';
 import { type ActionListener, asOfNow, placeAction, runAtOnce } from './custom-actions.ts';
-import { hasEffects, type InternalActor, isMachineSnapshot } from './internals.ts';
-import { thrownObjects } from './salvage.ts';
 import type { ActorTree } from './save.ts';
 import { type HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { connectSuccessor, type Forward, type Successor } from './successor.ts';
 import { type DeferredEffect, isSnapshotEvent, StepTransaction } from './transaction.ts';
-import { inRealTime, withWallClock } from './wall-clock.ts';
-import { shallowCopyOf } from './watched-object.ts';
 
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
 
 /** Drives a machine and its children in steps that a host can store before their effects run, or undo. */
 export class HostedActor implements TreeDriver, ActorTree, Container, ActionListener {
-  readonly root: InternalActor;
+  readonly root: TreeActor;
   readonly scheduler: UndoableScheduler;
   readonly keeper: ContextKeeper | undefined;
   /** The actors that have not ended. */
-  readonly living = new Set<InternalActor>();
+  readonly living = new Set<TreeActor>();
   unnamed: number;
   readonly #host: ActorHost;
   /** The step that is being taken. An actor computes its first snapshot while it is constructed. */
@@ -82,15 +82,8 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     return this.scheduler.positions;
   }
 
-  snapshotOf(actor: InternalActor): Snapshot<unknown> {
+  snapshotOf(actor: TreeActor): Snapshot<unknown> {
     return actor._snapshot;
-  }
-
-  /** The running actors with their parents, each after its parent. */
-  started(): readonly (readonly [actor: InternalActor, parent: InternalActor | undefined])[] {
-    const depthOf = ({ _parent }: InternalActor): number => (_parent ? 1 + depthOf(_parent) : 0);
-    const running = [...this.living].filter(({ isOpen }) => isOpen);
-    return running.sort((a, b) => depthOf(a) - depthOf(b)).map((actor) => [actor, actor._parent]);
   }
 
   /** Starts the root actor, and returns the resulting step. */
@@ -115,9 +108,8 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
   }
 
   /** The living actor that has these ids from the root. */
-  actorAt(path: readonly string[]): InternalActor | undefined {
-    let actor: InternalActor | undefined = this.root;
-    for (const id of path) actor = Object(actor?._snapshot).children?.[id];
+  actorAt(path: readonly string[]): TreeActor | undefined {
+    const actor = descendantAt(this.root, path);
     return actor && this.living.has(actor) ? actor : undefined;
   }
 
@@ -225,14 +217,13 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     if (this.isMuted || step?.failure) return;
     if (this.#skipsSnapshots && isSnapshotEvent(event)) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
-    const isEffect =
-      !this.has(target) || (this.#hasEffects(target) && (source !== target || !!this.#sent));
+    const isEffect = !this.has(target) || (this.#hasEffects(target) && (source !== target || !!this.#sent));
     if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => inRealTime(() => this.#deliver(delivery)) });
     else if (this.#sent) this.#sent.push(delivery);
     else this.#deliver(delivery);
   }
 
-  onCreate(actor: InternalActor): void {
+  onCreate(actor: TreeActor): void {
     const { unnamed } = this;
     refuseXState6(actor.logic, 'The logic of a child');
     if (this.keeper) actor.logic = containedLogic(actor.logic);
@@ -245,15 +236,16 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     });
   }
 
-  stepsOf({ logic }: InternalActor): ActorSteps {
+  stepsOf({ logic }: TreeActor): ActorSteps {
     return stepsOf(logic);
   }
 
-  onInitialised(actor: InternalActor): void {
-    if (this.keeper && !isMachineSnapshot(actor._snapshot)) actor._snapshot = this.keeper.reduced(actor, actor._snapshot);
+  onInitialised(actor: TreeActor): void {
+    if (this.keeper && !isMachineSnapshot(actor._snapshot))
+      actor._snapshot = this.keeper.reduced(actor, actor._snapshot);
   }
 
-  onStart(actor: InternalActor): void {
+  onStart(actor: TreeActor): void {
     if (this.isMuted || this.#step?.failure) return;
     this.#step?.touch(actor);
     if (!hasEffects(actor)) return actor.begin();
@@ -264,10 +256,10 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     if (actor._processingStatus === RUNNING) return;
     // For the rest of the step, the actor counts as started.
     actor._processingStatus = RUNNING;
-    this.#effect({ actor, kind: 'start', run: () => inRealTime(() => beginDeferred(actor)) });
+    this.#effect({ actor, kind: 'start', run: () => inRealTime(() => actor.beginLate()) });
   }
 
-  onStop(actor: InternalActor): void {
+  onStop(actor: TreeActor): void {
     const step = this.#step;
     if (!step && !this.isMuted) return this.#request(undefined, STOP, () => this.onStop(actor));
     if (step?.failure && !this.isMuted) return;
@@ -281,7 +273,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     step?.stopped.push(actor);
   }
 
-  onUpdate(actor: InternalActor, snapshot: Snapshot<unknown>, event: EventObject): void {
+  onUpdate(actor: TreeActor, snapshot: Snapshot<unknown>, event: EventObject): void {
     if (!actor._parent) {
       if (snapshot.status === 'error') return this.onError(actor, snapshot.error);
       this.#step?.snapshots.push(snapshot as AnyMachineSnapshot);
@@ -292,7 +284,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
   }
 
   /** The error of a child goes to its parent. The root actor does not end, so that the step can be undone. */
-  onError(actor: InternalActor, error: unknown): void {
+  onError(actor: TreeActor, error: unknown): void {
     if (actor._parent) {
       if (typeof error === 'object' && error) thrownObjects.add(error);
       if (this.isMuted) this.#host.effectFailed?.(error);
@@ -304,14 +296,14 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     if (this.#step) this.#step.failure ??= { error };
   }
 
-  onEmit(actor: InternalActor, event: EventObject): void {
+  onEmit(actor: TreeActor, event: EventObject): void {
     if (this.isMuted || actor._processingStatus === STOPPED) return;
     if (!this.#step) return this.#request(actor, event, () => this.onEmit(actor, event));
     this.#step.emitted.push({ event, isRoot: !actor._parent });
     actor.subscribers?.emit(event);
   }
 
-  prepareAction(actor: InternalActor, action: CalledAction): () => void {
+  prepareAction(actor: TreeActor, action: CalledAction): () => void {
     const copies = action.exec && this.keeper?.copies;
     if (!copies) return () => runAtOnce(actor, action, this);
     const run = placeAction(actor, action, copies, this);
@@ -323,7 +315,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
   }
 
   /** Gives the call of a promise that the host holds its place among the step's effects. */
-  deferCall(actor: InternalActor, call: () => void): void {
+  deferCall(actor: TreeActor, call: () => void): void {
     this.#effect({ actor, kind: 'start', run: () => inRealTime(call) });
   }
 
@@ -344,7 +336,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     return this.#host.runPromise ? this.#host.runPromise(start) : start.create(start.args);
   }
 
-  onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void {
+  onStrayError(actor: TreeActor, error: unknown, isFatal: boolean): void {
     if (!isFatal || !this.living.has(actor)) return this.#host.effectFailed?.(error);
     this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#step?.crash(actor, error));
   }
@@ -355,12 +347,12 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
     return this.keeper ? step.refusingUnusedMessages(machine.id, run) : run();
   }
 
-  #hasEffects(actor: InternalActor): boolean {
+  #hasEffects(actor: TreeActor): boolean {
     return hasEffects(actor) && !(this.#host.holdsPromises && isHostedPromise(actor.logic));
   }
 
   /** Requests a step from the host. The step is skipped if `source` has stopped by then. */
-  #request(source: InternalActor | undefined, event: EventObject, work: () => void): void {
+  #request(source: TreeActor | undefined, event: EventObject, work: () => void): void {
     this.#host.request(() => this.transact(() => source?._snapshot.status === 'stopped' || work()), event);
   }
 
@@ -394,7 +386,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
 
   onInspection(event: InspectionEvent): void {
     const step = this.#step;
-    const actor = event.actorRef as unknown as InternalActor;
+    const actor = event.actorRef as unknown as TreeActor;
     if (event.type === '@xstate.microstep' && step?.trigger?.target === actor)
       step.trigger.selected ??= event._transitions;
     if (event.type === '@xstate.microstep' && step && event._transitions[0]?.eventType === '') step.hasEventless = true;
@@ -404,11 +396,4 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
       step.hasActed = step.hasRunAction = true;
     this.#host.inspect(event);
   }
-}
-
-/** If the same step has stopped the actor, its `systemId` is not registered, because another actor may have it now. */
-function beginDeferred(actor: InternalActor): void {
-  if (actor.systemId && actor.system.get(actor.systemId) !== actor) actor.systemId = undefined;
-  actor._processingStatus = NOT_STARTED;
-  actor.begin();
 }

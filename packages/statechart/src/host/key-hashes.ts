@@ -1,4 +1,4 @@
-import { hashOfText } from '../fingerprint.ts';
+import { hashOfText } from '../base/fingerprint.ts';
 import type { EventOutcome } from './outcome.ts';
 
 // The idempotency keys in a row of `synod/stored`, and in an entity that was imported from one.

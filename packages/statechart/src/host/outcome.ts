@@ -1,6 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
-import { guardName, type TransitionRef, transitionsByRef } from '../chart.ts';
-import { kindOfAction, resolveAction } from '../live/needs-actor.ts';
+import { guardName, type TransitionRef, transitionsByRef } from '../chart/chart.ts';
+import { kindOfAction, resolveAction } from '../chart/needs-actor.ts';
 import { isSnapshotEvent, type StepTransaction, type StepTrigger } from './transaction.ts';
 
 /**

@@ -1,14 +1,15 @@
 import type { AnyMachineSnapshot, Snapshot } from 'xstate';
-import { SynodError } from '../errors.ts';
-import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { declarationOf, logicKeyOf } from './outline.ts';
-import type { ActorIdPath, ChildRecord, SnapshotRecord } from './record.ts';
-import { escapeId } from './storable.ts';
+import { SynodError } from '../base/errors.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import { isMachineSnapshot } from '../tree/actors.ts';
+import type { ActorIdPath, ChildRecord, SnapshotRecord } from '../values/record.ts';
+import { escapeId } from '../values/storable.ts';
+import { declarationOf, logicKeyOf } from '../versions/outline.ts';
 
 export interface LivingActors {
-  readonly root: InternalActor;
-  readonly living: Iterable<InternalActor>;
-  snapshotOf(actor: InternalActor): Snapshot<unknown>;
+  readonly root: TreeActor;
+  readonly living: Iterable<TreeActor>;
+  snapshotOf(actor: TreeActor): Snapshot<unknown>;
 }
 
 // A record stays in memory until the actor's next step.
@@ -17,7 +18,7 @@ export const ROOT_PATH: ActorIdPath = [];
 
 /** The place of an actor in a record, and what the last save has stored there. */
 export class RecordPlace {
-  readonly actor: InternalActor;
+  readonly actor: TreeActor;
   readonly parent: RecordPlace | undefined;
   /** Its key among the children of its parent. */
   readonly key: string;
@@ -38,7 +39,7 @@ export class RecordPlace {
   record: SnapshotRecord | undefined;
   childRecord: ChildRecord | undefined;
 
-  constructor(actor: InternalActor, parent: RecordPlace | undefined, key: string) {
+  constructor(actor: TreeActor, parent: RecordPlace | undefined, key: string) {
     this.actor = actor;
     this.parent = parent;
     this.key = key;
@@ -51,13 +52,13 @@ export class RecordPlace {
 
 /** The places of all actors that a record holds. An actor that has not moved keeps its place of `earlier`. */
 export class RecordPlaces {
-  readonly all = new Map<InternalActor, RecordPlace>();
+  readonly all = new Map<TreeActor, RecordPlace>();
   readonly root: RecordPlace;
   outlines: Record<string, readonly string[]> | undefined;
   readonly #tree: LivingActors;
 
   /** `stopping` lists running actors that are about to be stopped. @throws SynodError `NOT_SERIALISABLE`. */
-  constructor(tree: LivingActors, stopping: readonly InternalActor[], earlier?: RecordPlaces) {
+  constructor(tree: LivingActors, stopping: readonly TreeActor[], earlier?: RecordPlaces) {
     this.#tree = tree;
     this.root = this.#add(tree.root, undefined, '', earlier);
     // Add the running children that the snapshot omits. If `spawnChild` repeats an id or gives none, XState lists
@@ -68,12 +69,12 @@ export class RecordPlaces {
     }
   }
 
-  get(actor: InternalActor): RecordPlace | undefined {
+  get(actor: TreeActor): RecordPlace | undefined {
     return actor === this.root.actor ? this.root : this.all.get(actor);
   }
 
   /** Whether a new search would find the same places. */
-  isCurrent(stopping: readonly InternalActor[]): boolean {
+  isCurrent(stopping: readonly TreeActor[]): boolean {
     const tree = this.#tree;
     for (const { actor, listed, isUnlisted } of this.all.values()) {
       const snapshot = tree.snapshotOf(actor) as AnyMachineSnapshot;
@@ -84,13 +85,13 @@ export class RecordPlaces {
     return true;
   }
 
-  #parentOfMissing(actor: InternalActor, stopping: readonly InternalActor[]): RecordPlace | undefined {
+  #parentOfMissing(actor: TreeActor, stopping: readonly TreeActor[]): RecordPlace | undefined {
     if (this.all.has(actor) || stopping.includes(actor)) return undefined;
     const parent = actor._parent && this.all.get(actor._parent);
     return parent && this.#tree.snapshotOf(actor).status === 'active' ? parent : undefined;
   }
 
-  #add(actor: InternalActor, parent: RecordPlace | undefined, key: string, earlier?: RecordPlaces): RecordPlace {
+  #add(actor: TreeActor, parent: RecordPlace | undefined, key: string, earlier?: RecordPlaces): RecordPlace {
     const known = earlier?.all.get(actor);
     const place = known && known.parent === parent && known.key === key ? known : new RecordPlace(actor, parent, key);
     place.children = place.listed = undefined;

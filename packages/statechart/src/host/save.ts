@@ -1,26 +1,27 @@
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import { EarlierCopies } from './earlier-copies.ts';
-import { type EncoderOptions, StorageEncoder } from './encoder.ts';
-import { handlesEvent } from './fit-names.ts';
-import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { checkActiveStates } from './irregular-states.ts';
-import { currentShapeOf, type Versions } from './migration.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import { isMachineSnapshot } from '../tree/actors.ts';
+import { AFTER_TIMER_PREFIX } from '../tree/delays.ts';
+import { EarlierCopies } from '../values/earlier-copies.ts';
+import { type EncoderOptions, StorageEncoder } from '../values/encoder.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
-  AFTER_TIMER_PREFIX,
   type ChildRecord,
   type FiredTimes,
   RECORD_VERSION,
   type ScheduleRecord,
   type SnapshotRecord,
   type TimerRecord,
-} from './record.ts';
+} from '../values/record.ts';
+import { ActorLink, escapeId, escapeText } from '../values/storable.ts';
+import { isObject, isSameList, shallowCopyOf } from '../values/watched-object.ts';
+import { handlesEvent } from '../versions/fit-names.ts';
+import { checkActiveStates } from '../versions/irregular-states.ts';
+import { currentShapeOf, type Versions } from '../versions/migration.ts';
 import { type LivingActors, type RecordPlace, RecordPlaces, ROOT_PATH } from './record-places.ts';
 import type { SchedulePositions } from './schedule-positions.ts';
 import type { HostedTimer } from './scheduler.ts';
-import { ActorLink, escapeId, escapeText } from './storable.ts';
-import { isObject, isSameList, shallowCopyOf } from './watched-object.ts';
 
 /** A machine with its children and timers at one moment. */
 export interface ActorTree extends LivingActors {
@@ -40,7 +41,7 @@ export const saveActor = (
   name: string,
   tree: ActorTree,
   versions: Versions = {},
-  stopping: readonly InternalActor[] = [],
+  stopping: readonly TreeActor[] = [],
   options?: EncoderOptions,
   memory?: SaveMemory,
 ): ActorRecord => new Saving(name, tree, stopping, options, options?.omitsTraits ? undefined : memory).record(versions);
@@ -48,11 +49,11 @@ export const saveActor = (
 /** As `saveActor`, and also returns the path that each actor has in the record. */
 export function saveActorWithPaths(name: string, tree: ActorTree, versions: Versions) {
   const saving = new Saving(name, tree, []);
-  return { record: saving.record(versions), pathOf: (actor: InternalActor) => saving.pathOf(actor) };
+  return { record: saving.record(versions), pathOf: (actor: TreeActor) => saving.pathOf(actor) };
 }
 
 /** The actors to which stored values refer, with their ancestors. @throws SynodError `NOT_SERIALISABLE`. */
-export function referencedActorsOf(tree: ActorTree, stopping: readonly InternalActor[]): ReadonlySet<InternalActor> {
+export function referencedActorsOf(tree: ActorTree, stopping: readonly TreeActor[]): ReadonlySet<TreeActor> {
   const saving = new Saving(tree.root.id, tree, stopping);
   saving.referenced = new Set();
   saving.record({});
@@ -84,7 +85,7 @@ const NO_FIELDS = Object.freeze({});
 const isSimple = (value: unknown): boolean => !isObject(value) && !Number.isNaN(value) && !Object.is(value, -0);
 
 class Saving {
-  referenced: Set<InternalActor> | undefined;
+  referenced: Set<TreeActor> | undefined;
   readonly #name: string;
   readonly #options: EncoderOptions | undefined;
   readonly #tree: ActorTree;
@@ -96,7 +97,7 @@ class Saving {
   constructor(
     name: string,
     tree: ActorTree,
-    stopping: readonly InternalActor[],
+    stopping: readonly TreeActor[],
     options?: EncoderOptions,
     memory?: SaveMemory,
   ) {
@@ -134,7 +135,7 @@ class Saving {
     return traits ? Object.assign(record, { traits }) : record;
   }
 
-  pathOf(actor: InternalActor): ActorIdPath | undefined {
+  pathOf(actor: TreeActor): ActorIdPath | undefined {
     return this.#places.get(actor)?.path;
   }
 
@@ -204,7 +205,7 @@ class Saving {
     return timer.isReplaced ? Object.assign(record, { replaced: true as const }) : record;
   }
 
-  #linkTo(actor: InternalActor): ActorLink | undefined {
+  #linkTo(actor: TreeActor): ActorLink | undefined {
     this.referenced?.add(actor);
     const place = this.#places.get(actor);
     if (place) return new ActorLink(place.path);

@@ -1,17 +1,26 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { type DueAt, dueAtOf } from '../deadline.ts';
+import { withWallClock } from '../ambient/wall-clock.ts';
+import { type DueAt, dueAtOf } from '../time/deadline.ts';
+import { followDeadline, type WaitingDeadline, watchDeadline } from '../time/waiting-deadline.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import { isMachineSnapshot } from '../tree/actors.ts';
+import {
+  delayLabelOf,
+  implementationOf,
+  isSchedule,
+  LONG_AGO_MS,
+  type Timing,
+  timingAt,
+  timingOf,
+} from '../tree/delays.ts';
 import type { ActorDelivery, TreeScheduler } from '../tree/system.ts';
-import { followDeadline, type WaitingDeadline, watchDeadline } from '../waiting-deadline.ts';
-import { delayLabelOf, implementationOf, isSchedule, LONG_AGO_MS, type Timing, timingAt, timingOf } from './delays.ts';
-import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import type { FiredTimes, TimerRecord } from './record.ts';
+import type { FiredTimes, TimerRecord } from '../values/record.ts';
 import { SchedulePositions } from './schedule-positions.ts';
 import type { StepTransaction } from './transaction.ts';
-import { withWallClock } from './wall-clock.ts';
 
 /** A delayed event. */
 export interface HostedTimer extends ActorDelivery, Timing {
-  readonly source: InternalActor;
+  readonly source: TreeActor;
   readonly id: string | undefined;
   /**
    * Whether another timer with the same id has since been set or fired. As in XState, this one then still fires but
@@ -45,9 +54,9 @@ interface Armed {
 
 const KEPT_DEADLINES = 16;
 
-const keyOf = (source: InternalActor, id: string): string => `${source.sessionId}.${id}`;
+const keyOf = (source: TreeActor, id: string): string => `${source.sessionId}.${id}`;
 
-const contextOf = (actor: InternalActor): unknown => Object(actor._snapshot).context;
+const contextOf = (actor: TreeActor): unknown => Object(actor._snapshot).context;
 
 /** As for `setTimeout`, a negative length and NaN count as 0. */
 const timingOfLength = (ms: number): Timing => ({ delayMs: Math.max(0, ms || 0), dueAt: 0 });
@@ -127,7 +136,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
 
   /** With `catchUp`, returns the first run after the schedule's position. Otherwise logs if `next` skips that run. */
   #nextRun(machine: AnyStateMachine, until: DueAt<unknown>, args: unknown, next: Timing): Timing {
-    const { self } = args as { self: InternalActor };
+    const { self } = args as { self: TreeActor };
     const { schedule } = next;
     if (schedule === undefined) return next;
     // XState cancels the timers of the states that it leaves after it has computed the new delays.
@@ -142,7 +151,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
     return next;
   }
 
-  #timersOf(source: InternalActor, schedule: string): HostedTimer[] {
+  #timersOf(source: TreeActor, schedule: string): HostedTimer[] {
     return this.timers.filter((timer) => timer.source === source && timer.schedule === schedule);
   }
 
@@ -159,16 +168,16 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   }
 
   start({ source, target, event }: ActorDelivery, timing: Timing, id: string | undefined, context: unknown): void {
-    const timer = this.#set(source as InternalActor, target, event, timing, id);
+    const timer = this.#set(source as TreeActor, target, event, timing, id);
     // A deadline follows the later assignments of its step.
     if (context !== contextOf(timer.source)) this.#watch(timer, context);
   }
 
-  schedule(source: InternalActor, target: InternalActor, event: EventObject, delay: number, id?: string): void {
+  schedule(source: TreeActor, target: TreeActor, event: EventObject, delay: number, id?: string): void {
     this.#set(source, target, event, timingOfLength(delay), id);
   }
 
-  #set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): HostedTimer {
+  #set(source: TreeActor, target: TreeActor, event: EventObject, timing: Timing, id?: string): HostedTimer {
     const { delayMs, isDeadline, time, schedule, deadline, startedAt } = timing;
     if (time !== undefined && delayMs === 0) this.#checkDeadline(event, time);
     if (schedule !== undefined) this.#checkSingleUse(source, schedule);
@@ -198,7 +207,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   }
 
   /** Notes the times that the waiting deadlines of an actor give. Call it before the actor gets an event. */
-  watchDeadlines(actor: InternalActor): void {
+  watchDeadlines(actor: TreeActor): void {
     if (this.#deadlines === 0) return;
     for (const { timer } of this.#armed.values()) if (timer.source === actor) this.#watch(timer, contextOf(actor));
   }
@@ -244,12 +253,12 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
     });
   }
 
-  cancel(source: InternalActor, id: string): void {
+  cancel(source: TreeActor, id: string): void {
     const armed = this.#armed.get(keyOf(source, id));
     if (armed) this.#remove(armed);
   }
 
-  cancelAll(source: InternalActor): void {
+  cancelAll(source: TreeActor): void {
     for (const armed of this.#armed.values())
       if (armed.timer.source === source && !armed.timer.isReplaced) this.#remove(armed);
   }
@@ -294,7 +303,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
   }
 
   /** Reports a schedule with `catchUp` that has two timers at once, because they share one position. */
-  #checkSingleUse(source: InternalActor, schedule: string): void {
+  #checkSingleUse(source: TreeActor, schedule: string): void {
     const machine = source.logic as AnyStateMachine;
     if (!dueAtOf(implementationOf(machine, schedule))?.catchUp || this.#timersOf(source, schedule).length === 0) return;
     const text = `${delayLabelOf(machine, schedule)} has catchUp and runs twice at once, so one use may skip times; give each its own name.`;
@@ -341,7 +350,7 @@ export class UndoableScheduler implements TreeScheduler<Timing> {
     transaction.onUndo(() => this.#put(armed));
   }
 
-  #replace(source: InternalActor, id: string | undefined): void {
+  #replace(source: TreeActor, id: string | undefined): void {
     const armed = id === undefined ? undefined : this.#armed.get(keyOf(source, id));
     if (!armed) return;
     const move = (isReplaced: boolean) => {

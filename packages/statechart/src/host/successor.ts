@@ -1,5 +1,6 @@
 import type { EventObject, Snapshot } from 'xstate';
-import { type InternalActor, idPathOf } from './internals.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import { idPathOf } from '../tree/actors.ts';
 
 // The app's code may keep `self`, or a reference to a child, after the host has unloaded the machine. Such references
 // go on working through the machine's successor. Only they keep the ended actors in memory.
@@ -12,10 +13,10 @@ export interface Successor {
 }
 
 /** Passes on an event for an ended actor. */
-export type Forward = (target: InternalActor, event: EventObject) => void;
+export type Forward = (target: TreeActor, event: EventObject) => void;
 
 /** Connects ended actors to their successor. `last` has the snapshots from before their end. */
-export function connectSuccessor(last: ReadonlyMap<InternalActor, Snapshot<unknown>>, successor: Successor): Forward {
+export function connectSuccessor(last: ReadonlyMap<TreeActor, Snapshot<unknown>>, successor: Successor): Forward {
   for (const [actor, snapshot] of last) {
     actor.shownSnapshot = () => successor.snapshotOf(idPathOf(actor), snapshot);
     if (actor.options.systemId) actor.system._set(actor.options.systemId, actor);

@@ -1,19 +1,20 @@
 import type { AnyMachineSnapshot, AnyTransitionDefinition, EventObject, Snapshot } from 'xstate';
-import { unusedMessageError, watchMessages } from '../returned-action.ts';
+import { unusedMessageError, watchMessages } from '../authoring/returned-action.ts';
+import type { TreeActor } from '../tree/actor.ts';
 import { RUNNING } from '../tree/actor.ts';
+import { hasEffects } from '../tree/actors.ts';
 import type { ActionCopies } from './action-copies.ts';
 import { isHostedPromise } from './contained-logic.ts';
-import { hasEffects, type InternalActor } from './internals.ts';
 
 interface Before {
   readonly snapshot: Snapshot<unknown>;
   readonly status: number;
-  readonly subscribers: InternalActor['subscribers'];
+  readonly subscribers: TreeActor['subscribers'];
 }
 
 /** A side effect that waits until its step is stored. */
 export interface DeferredEffect {
-  readonly actor: InternalActor;
+  readonly actor: TreeActor;
   readonly kind: 'action' | 'start' | 'other';
   readonly run: () => void;
   /** The copies on which a custom action works. */
@@ -22,7 +23,7 @@ export interface DeferredEffect {
 
 /** An event that has reached an actor without effects. */
 export interface StepTrigger {
-  readonly target: InternalActor;
+  readonly target: TreeActor;
   readonly event: EventObject;
   readonly before: Snapshot<unknown>;
   /** The transitions of the event's own microstep. */
@@ -49,9 +50,9 @@ export class StepTransaction {
   outsideEvent: EventObject | undefined;
   readonly effects: DeferredEffect[] = [];
   /** The actors that this step stops. With deferred effects, some of them still run. */
-  readonly stopped: InternalActor[] = [];
+  readonly stopped: TreeActor[] = [];
   /** The children whose deferred actions threw. */
-  readonly crashed: InternalActor[] = [];
+  readonly crashed: TreeActor[] = [];
   /** The error that would have ended the root actor. */
   failure: { readonly error: unknown } | undefined;
   /** Whether custom actions or actors with side effects have run. These cannot be undone. */
@@ -73,7 +74,7 @@ export class StepTransaction {
   /** The number of events delivered in this step, used to detect endless loops. */
   deliveries = 0;
   microsteps = 0;
-  readonly #before = new Map<InternalActor, Before>();
+  readonly #before = new Map<TreeActor, Before>();
   /** The copies of the custom actions that have run since `checkActions`. */
   #unchecked: Set<ActionCopies> | undefined;
   readonly #undos: (() => void)[] = [];
@@ -89,12 +90,12 @@ export class StepTransaction {
   }
 
   /** The actors that the step may have changed. */
-  get touched(): Iterable<InternalActor> {
+  get touched(): Iterable<TreeActor> {
     return this.#before.keys();
   }
 
   /** Undefined for an actor that the step has not touched. */
-  snapshotBefore(actor: InternalActor): Snapshot<unknown> | undefined {
+  snapshotBefore(actor: TreeActor): Snapshot<unknown> | undefined {
     return this.#before.get(actor)?.snapshot;
   }
 
@@ -104,7 +105,7 @@ export class StepTransaction {
   }
 
   /** Lets an actor of the machine handle an event. */
-  deliver(target: InternalActor, event: EventObject): void {
+  deliver(target: TreeActor, event: EventObject): void {
     const outer = this.trigger;
     this.touch(target);
     if (!hasEffects(target)) {
@@ -127,7 +128,7 @@ export class StepTransaction {
     this.isCutShort ||= !!this.failure;
     if (this.failure) return;
     const owner = kind === 'start' ? actor._parent : actor;
-    if (kind !== 'other' && this.crashed.includes(owner as InternalActor)) return;
+    if (kind !== 'other' && this.crashed.includes(owner as TreeActor)) return;
     this.hasActed = true;
     this.hasRunAction ||= kind === 'action';
     if (copies && !this.#unchecked?.has(copies)) {
@@ -170,13 +171,13 @@ export class StepTransaction {
   }
 
   /** Ends an actor with an error. */
-  crash(actor: InternalActor, error: unknown): void {
+  crash(actor: TreeActor, error: unknown): void {
     this.touch(actor);
     actor.crash(error);
   }
 
   /** Remembers the state of an actor. Call it before the actor changes. */
-  touch(actor: InternalActor): void {
+  touch(actor: TreeActor): void {
     if (this.#before.has(actor)) return;
     const { _snapshot: snapshot, _processingStatus: status, subscribers } = actor;
     this.#before.set(actor, { snapshot, status, subscribers });
@@ -195,9 +196,9 @@ export class StepTransaction {
   }
 
   /** Restores all actors and timers. Adds the revived actors to `living`, and returns those with stopped effects. */
-  undo(living: Set<InternalActor>): readonly InternalActor[] {
+  undo(living: Set<TreeActor>): readonly TreeActor[] {
     for (const undo of this.#undos.toReversed()) undo();
-    const stopped: InternalActor[] = [];
+    const stopped: TreeActor[] = [];
     for (const [actor, { snapshot, status, subscribers }] of this.#before) {
       if (status !== RUNNING) continue;
       if (actor._snapshot.status === 'stopped' && hasEffects(actor)) stopped.push(actor);

@@ -2,14 +2,12 @@
 // computes the delays. XState would raise an event at once if its delay is no number, even for an `after`.
 
 import type { AnyActorLogic, AnyActorRef, AnyStateMachine, EventObject } from 'xstate';
-import { LIVE_ACTORS, type LiveActors } from '../compile/actors.ts';
-import { passToActionExecutor, type RaiseOptions } from '../compile/builtins.ts';
-import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from '../compile/frame.ts';
-import type { ActionSource, ChartFunction } from '../compile/nodes.ts';
+import type { ActionSource, ChartFunction } from '../chart/nodes.ts';
+import { LIVE_ACTORS, type LiveActors } from '../step/actors.ts';
+import { passToActionExecutor, type RaiseOptions } from '../step/builtins.ts';
+import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from '../step/frame.ts';
 import { type ActorOptions, asRef, STOPPED, type TreeActor } from './actor.ts';
-
-/** The prefix of the ids and event types of `after` timers. The delay and the state's id follow it. */
-export const AFTER_TIMER_PREFIX = 'xstate.after.';
+import { AFTER_TIMER_PREFIX } from './delays.ts';
 
 const INLINE_SRC = /^xstate\.invoke\.(\d+)\.(.*)/;
 
@@ -24,7 +22,12 @@ export function logicNamed(machine: AnyStateMachine, src: string | AnyActorLogic
 const selfOf = (frame: MacrostepFrame): TreeActor => frame.self as TreeActor;
 
 /** Adds a child to the macrostep. It is listed under the key that `keyOf` returns. */
-function addChild(frame: MacrostepFrame, logic: AnyActorLogic, given: ActorOptions, keyOf: (child: TreeActor) => unknown) {
+function addChild(
+  frame: MacrostepFrame,
+  logic: AnyActorLogic,
+  given: ActorOptions,
+  keyOf: (child: TreeActor) => unknown,
+) {
   const { context, event } = frame;
   const { id, src, systemId, syncSnapshot } = given;
   const parent = selfOf(frame);
@@ -57,7 +60,13 @@ function spawnChild(frame: MacrostepFrame, logic: AnyActorLogic, action: ChartFu
   // XState lists a child without an id under the key "undefined".
   const child = addChild(frame, logic, { id, src, input, systemId, syncSnapshot }, () => id);
   const params = { id: given, systemId, actorRef: child, src, input: child.options.input };
-  passToActionExecutor(frame, 'xstate.spawnChild', params, () => child._parent?.defer(() => startUnlessStopped(child)), args);
+  passToActionExecutor(
+    frame,
+    'xstate.spawnChild',
+    params,
+    () => child._parent?.defer(() => startUnlessStopped(child)),
+    args,
+  );
 }
 
 /** The resolved parameters of `raise` and `sendTo`. */
@@ -76,7 +85,8 @@ function timerOf(frame: MacrostepFrame, delay: unknown, params: unknown, isAfter
   if (!timing) return undefined;
   const execute = (_: unknown, sending: unknown) => {
     // The target of a `sendTo` may be a child that its state invokes later.
-    const start = ({ to = source, event, id }: Sending) => scheduler.start({ source, target: to, event }, timing, id, context);
+    const start = ({ to = source, event, id }: Sending) =>
+      scheduler.start({ source, target: to, event }, timing, id, context);
     source.defer(() => start(sending as Sending));
   };
   return { delay: timing.delayMs, execute };
@@ -100,4 +110,3 @@ function resolveBuiltInAction(frame: MacrostepFrame, action: ChartFunction, para
 }
 
 export const TREE_ACTORS: LiveActors = { ...LIVE_ACTORS, resolveBuiltInAction, spawnFunctionOf, raiseLater };
-

@@ -8,9 +8,9 @@
 // actors of other systems. The class has no private members, so that `adopt` can turn one of XState's actors into one.
 
 import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Observer, Snapshot, Subscription } from 'xstate';
-import type { StepWrapper } from '../actor-hooks.ts';
-import type { StepListener } from '../open/guard-hooks.ts';
-import { toObserver } from '../xstate.ts';
+import type { StepWrapper } from '../actors/actor-hooks.ts';
+import { toObserver } from '../base/xstate.ts';
+import type { StepListener } from '../guards/guard-hooks.ts';
 import { Subscribers } from './subscribers.ts';
 import type { TreeSystem } from './system.ts';
 
@@ -208,6 +208,16 @@ export class TreeActor {
     system.driver.onUpdate(this, this._snapshot, event);
     this.isOpen = this._processingStatus === RUNNING;
     this.drain(this.queue?.shift());
+  }
+
+  /**
+   * As `begin`, for an actor that its step has counted as running.
+   * If that step has also stopped it, its `systemId` is not registered, because another actor may have it now.
+   */
+  beginLate(): void {
+    if (this.systemId && this.system.get(this.systemId) !== this) this.systemId = undefined;
+    this._processingStatus = NOT_STARTED;
+    this.begin();
   }
 
   /** Handles an event now, or after the current and the waiting ones. */

@@ -1,8 +1,8 @@
 import type { AnyMachineSnapshot } from 'xstate';
-import { guardName } from '../chart.ts';
-import type { Macrostep } from '../compile/macrostep.ts';
-import type { GuardResult, StepListener } from '../open/guard-hooks.ts';
-import { type ConditionResult, evaluateLiveGuard } from '../open/live-guard.ts';
+import { guardName } from '../chart/chart.ts';
+import type { GuardResult, StepListener } from '../guards/guard-hooks.ts';
+import { type ConditionResult, evaluateLiveGuard } from '../guards/live-guard.ts';
+import type { Macrostep } from '../step/macrostep.ts';
 
 /** Runs a macrostep, and reports each of its guards and their conditions. */
 export function traceGuards(macrostep: Macrostep, all: ReadonlySet<StepListener>): AnyMachineSnapshot {

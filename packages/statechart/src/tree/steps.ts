@@ -2,23 +2,23 @@
 // to see its assignments, guards and delays.
 
 import type { AnyActorLogic, AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { initialSnapshotOf } from '../compile/compile.ts';
-import { ConfigurationCache } from '../compile/configurations.ts';
-import type { MergesContexts } from '../compile/contexts.ts';
-import { Macrostep } from '../compile/macrostep.ts';
-import { SynodError } from '../errors.ts';
-import { isMachine } from '../open/functions.ts';
-import { isAdapted } from '../plain-actor.ts';
-import { replaceProperty } from '../replace-property.ts';
-import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
-import { synchronous } from '../returned-promise.ts';
+import { isAdapted } from '../actors/plain-actor.ts';
+import { describeReturnedAction, isReturnedAction } from '../authoring/returned-action.ts';
+import { synchronous } from '../authoring/returned-promise.ts';
+import { SynodError } from '../base/errors.ts';
+import { replaceProperty } from '../base/replace-property.ts';
+import { isMachine } from '../chart/functions.ts';
+import { initialSnapshotOf } from '../step/compile.ts';
+import { ConfigurationCache } from '../step/configurations.ts';
+import type { MergesContexts } from '../step/contexts.ts';
+import { Macrostep } from '../step/macrostep.ts';
 import { logicNamed, TREE_ACTORS } from './actions.ts';
 import { type ActorOptions, type ActorSteps, asRef, type TreeActor } from './actor.ts';
 import { traceGuards } from './guard-trace.ts';
 import type { ContextOwner, TreeSystem } from './system.ts';
 
 const keeperOf = (scope: AnyActorScope | undefined): ContextOwner | undefined =>
-  (scope?.system as unknown as TreeSystem).driver.keeper;
+  (scope?.system as unknown as TreeSystem | undefined)?.driver.keeper;
 
 const CONTEXTS: MergesContexts = {
   // XState gives the same initial context to all actors of a machine, so one could change it for all later ones.
@@ -38,7 +38,10 @@ const CONTEXTS: MergesContexts = {
     keeper.noteCode();
     if (!synchronous(returned, 'The function of enqueueActions')) return;
     if (!isReturnedAction([returned].flat().filter((each) => !enqueued.includes(each)))) return;
-    throw new SynodError('ACTION_RETURNED', describeReturnedAction('enqueueActions', machine.id, 'pass it to enqueue()'));
+    throw new SynodError(
+      'ACTION_RETURNED',
+      describeReturnedAction('enqueueActions', machine.id, 'pass it to enqueue()'),
+    );
   },
 };
 
@@ -56,7 +59,11 @@ export function compiledSteps(machine: AnyStateMachine, contexts = CONTEXTS): Ac
 
     transition(snapshot: AnyMachineSnapshot, event: EventObject, live: AnyActorScope) {
       const { self, system } = live;
-      const macrostep = new Macrostep(configurations, snapshot, configurations.at(snapshot), event, { self, system, live });
+      const macrostep = new Macrostep(configurations, snapshot, configurations.at(snapshot), event, {
+        self,
+        system,
+        live,
+      });
       const { guardListeners } = self as unknown as TreeActor;
       return guardListeners?.size ? traceGuards(macrostep, guardListeners) : macrostep.run();
     },

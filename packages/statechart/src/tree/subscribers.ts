@@ -22,7 +22,7 @@ function tell(work: () => void): void {
   }
 }
 
-/** The callers of an actor's `subscribe` and `on`. An actor drops this object when it ends, and an undo gives it back. */
+/** The callers of an actor's `subscribe` and `on`. An actor drops them when it ends, and an undo gives them back. */
 export class Subscribers {
   readonly #observers = new Set<SnapshotObserver>();
   readonly #listeners = new Set<Listener>();

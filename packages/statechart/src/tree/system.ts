@@ -1,5 +1,13 @@
-import type { AnyActorLogic, AnyStateMachine, EventObject, InspectionEvent, Observer, Snapshot, Subscription } from 'xstate';
-import { toObserver } from '../xstate.ts';
+import type {
+  AnyActorLogic,
+  AnyStateMachine,
+  EventObject,
+  InspectionEvent,
+  Observer,
+  Snapshot,
+  Subscription,
+} from 'xstate';
+import { toObserver } from '../base/xstate.ts';
 import { type ActorOptions, type ActorSteps, type CalledAction, newSessionId, TreeActor } from './actor.ts';
 
 /** An event on its way to an actor. It has no `source` if it comes from outside the tree. */
@@ -52,7 +60,7 @@ export interface TreeDriver {
 
 /** Holds the timers of a tree. `TTiming` describes when one is due. */
 export interface TreeScheduler<TTiming extends { readonly delayMs: number } = { readonly delayMs: number }> {
-  /** Computes the `delay` of an action from the arguments of a function. Undefined means that the event is not delayed. */
+  /** Computes the `delay` of an action. `args` are for a function. Undefined means that the event is not delayed. */
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): TTiming | undefined;
   /** Sets a timer after its macrostep. `context` is the one for which its timing was computed. */
   start(delivery: ActorDelivery, timing: TTiming, id: string | undefined, context: unknown): void;
@@ -98,7 +106,9 @@ export class TreeSystem {
     const inspector = toObserver(given);
     const { inspectors } = this;
     inspectors.push(inspector);
-    return { unsubscribe: () => void (inspectors.includes(inspector) && inspectors.splice(inspectors.indexOf(inspector), 1)) };
+    return {
+      unsubscribe: () => void (inspectors.includes(inspector) && inspectors.splice(inspectors.indexOf(inspector), 1)),
+    };
   }
 
   _bookId(): string {

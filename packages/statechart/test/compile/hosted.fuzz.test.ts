@@ -4,8 +4,8 @@ import { fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type AnyStateMachine, createMachine, enqueueActions, raise, setup } from 'xstate';
-import { deadline } from '../../src/deadline.ts';
-import { type HostedActor, type StepTransaction, saveActor } from '../../src/host/internal.ts';
+import { type HostedActor, type StepTransaction, saveActor } from '../../src/hosting.ts';
+import { deadline } from '../../src/time/deadline.ts';
 import { createBoss } from './charts/boss.ts';
 import { interpreted, start } from './hosted.ts';
 import { machineOf, shapesWithHistory } from './random-chart.ts';
@@ -78,9 +78,7 @@ it.each(['RAISE', 'ENQUEUE', 'INVALID'])('the host computes the delay of a compi
         INVALID: { actions: raise({ type: 'DUE' }, { delay: 'none' }) },
       },
     });
-  expect(String(play(create(), [type]))).toMatch(
-    type === 'INVALID' ? '"none" of the machine' : '"dueAt":5000',
-  );
+  expect(String(play(create(), [type]))).toMatch(type === 'INVALID' ? '"none" of the machine' : '"dueAt":5000');
 });
 
 it('takes the steps of a machine with more configurations than it keeps', () => {

@@ -1,5 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
-import { type ActorHost, HostedActor } from '../../src/host/internal.ts';
+import { type ActorHost, HostedActor } from '../../src/hosting.ts';
 
 const ignore = () => {};
 const HOST: ActorHost = {

@@ -1,7 +1,7 @@
 import { canonical } from '@synod/protocol/internal/values';
 import { expect } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import type { TransitionRef } from '../../src/chart.ts';
+import type { TransitionRef } from '../../src/chart/chart.ts';
 import { compile, createEngine, type Effect, type Engine } from '../../src/index.ts';
 
 /** The result or error of a step. */

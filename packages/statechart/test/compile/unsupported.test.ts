@@ -9,7 +9,7 @@ import {
   spawnChild,
   stopChild,
 } from 'xstate';
-import { isSynodError } from '../../src/errors.ts';
+import { isSynodError } from '../../src/base/errors.ts';
 import { compile, createEngine } from '../../src/index.ts';
 
 const logic = fromPromise(() => Promise.resolve());
