@@ -129,7 +129,7 @@ class Handle {
   readonly stop = (): Promise<void> => this.#cell.stop();
 
   room(): Promise<void> {
-    return this.#cell.room();
+    return this.#cell.mailbox.room();
   }
 
   readonly on = (type: string, handler: (event: unknown) => void) =>
@@ -204,7 +204,7 @@ class Handle {
 
   /** XState's `sendTo` calls this. Its step must not fail for lack of room. */
   [DELIVER](event: Message): void {
-    this.#cell.reserve();
+    this.#cell.mailbox.reserve();
     this.send(event);
   }
 

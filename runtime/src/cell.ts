@@ -5,12 +5,14 @@ import { describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { isAskAddress } from './asks.ts';
+import { type Obstacle, Pause } from './cells/pause.ts';
 import type { RecordedActor } from './cells/recorded-actor.ts';
 import { StepWriter } from './cells/step-writer.ts';
 import type { CellPhase, CellRecord, CellStep, LeasedCellOptions } from './cells/types.ts';
 import { checkNotHalted, halt, isAssertionError } from './halt.ts';
 import type { CellHost } from './host.ts';
 import { type ArrivedMessage, Mailbox, type MailboxEntry, type MailboxTask } from './mailbox.ts';
+import { creditOf } from './session/backlogs.ts';
 import { ActorStreams } from './snapshots.ts';
 import { type Directive, type Supervision, Supervisor } from './supervision.ts';
 import {
@@ -40,6 +42,7 @@ export abstract class Cell {
    */
   readonly isProtocol: boolean = true;
   readonly snapshots = new ActorStreams();
+  readonly mailbox: Mailbox;
   /** Set once a failure has ended or parked the actor. */
   failure: { readonly error: unknown } | undefined;
   /** Set for an actor of the system itself. */
@@ -55,13 +58,11 @@ export abstract class Cell {
   protected isStopping = false;
   /** Created at the first failure. */
   protected supervisor: Supervisor | undefined;
-  protected readonly mailbox: Mailbox;
   protected readonly hasExpired: LeasedCellOptions['hasExpired'];
   readonly #supervision: Supervision | undefined;
   #scheduled = false;
   #starts = 0;
-  /** The receiver in whose mailbox this actor waits for room. */
-  #awaited: Cell | undefined;
+  #pause: Pause | undefined;
   /** The actor as it was when it failed, for snapshots of the system. */
   #lastCopy: RecordedActor | undefined;
 
@@ -106,9 +107,14 @@ export abstract class Cell {
     return this.mailbox.isFull;
   }
 
-  /** Whether the app's `send` must throw. */
-  get refusesApp(): boolean {
-    return this.mailbox.refusesApp;
+  /** Its credit toward other nodes. An actor of this node that waits for it makes it the first to go on in a cycle. */
+  get credit(): number {
+    return this.mailbox.isAwaited ? Number.NEGATIVE_INFINITY : creditOf(this.mailbox.chargedBytes, this.isFull);
+  }
+
+  /** Whether it takes no step, because a receiver lacks room. */
+  protected get isPaused(): boolean {
+    return this.#pause !== undefined && !this.isStopping;
   }
 
   /** Whether the actor refuses an event on which its machine throws. Otherwise its supervisor decides. */
@@ -168,33 +174,19 @@ export abstract class Cell {
     return dropped;
   }
 
-  /** Calls back once `isFull` is false, which it also is after the actor has ended or was parked. */
-  whenRoom(callback: () => void): void {
-    this.mailbox.whenRoom(callback);
+  /** The actors for which this one waits, directly or through others. */
+  awaits(): readonly Address[] {
+    return this.#pause?.awaited ?? [];
   }
 
-  /** Resolves when the app may send one more message. */
-  room(): Promise<void> {
-    return this.mailbox.room();
-  }
-
-  /** Lets the app's next `send` pass, even if the mailbox is full. */
-  reserve(): void {
-    this.mailbox.reserve();
-  }
-
-  /**
-   * Pauses this actor until the mailbox of `receiver` has room. A protocol goes on, because its peers would take it for
-   * dead. So does an actor for which the receiver itself waits, because neither would ever go on.
-   */
-  waitFor(receiver: Cell): void {
-    if (this.isProtocol || this.#awaited) return;
-    for (let cell: Cell | undefined = receiver; cell; cell = cell.#awaited) if (cell === this) return;
-    this.#awaited = receiver;
-    receiver.whenRoom(() => {
-      this.#awaited = undefined;
+  /** Pauses this actor until a receiver has room. A protocol goes on, because its peers would take it for dead. */
+  waitFor(obstacle: Obstacle): void {
+    if (this.isProtocol) return;
+    this.#pause ??= new Pause(() => {
+      this.#pause = undefined;
       this.schedule();
     });
+    this.#pause.add(obstacle);
   }
 
   /**
@@ -375,7 +367,7 @@ export abstract class Cell {
     for (let steps = 0; steps < TURN; steps++) {
       if (this.phase !== 'running' || this.isHeld) return;
       if (this.hasExpired?.()) return void this.stopNow();
-      if (this.#awaited && !this.isStopping) return;
+      if (this.isPaused) return;
       const { outbox } = this.writer;
       if (outbox.length >= MAX_UNSYNCED) return outbox.whenEmpty(() => this.schedule());
       const entry = this.mailbox.shift();

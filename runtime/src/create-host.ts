@@ -9,6 +9,7 @@ import { createSeededRandom } from './random.ts';
 import type { MessageRouter } from './router.ts';
 import type { SingletonPost } from './singleton-post.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
+import { replyUnsentError } from './system-errors.ts';
 import type { Transport } from './transport/transport.ts';
 import { TurnScheduler } from './turns.ts';
 
@@ -63,6 +64,12 @@ export function createHost(parts: HostParts): CellHost {
     ...new TurnScheduler(parts.clock),
     send: (from, to, message, step, receipt) =>
       isSingletonAddress(to) ? singletons.send(from, to, message) : post.send(from, to, message, step, receipt),
+    checkSend: (to, message, caller) => {
+      const error = post.whyUnsendable(to, message);
+      if (!error) return;
+      if (to !== caller) post.failRequest(to, replyUnsentError(error.message));
+      throw error;
+    },
     isResumed: resumed !== undefined,
     recorded: (actor) => resumed?.stateOf(actor),
     spawned: (actor) => resumed?.forget(actor),

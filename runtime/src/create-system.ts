@@ -9,7 +9,7 @@ import { createMemoryStorage } from './storage/memory.ts';
 import type { ClusterSystem, ClusterSystemOptions, System, SystemOptions } from './system.ts';
 import { nameInvalidError } from './system-errors.ts';
 import { checkHandOverMs } from './system-options.ts';
-import { OWNER } from './transport/owner.ts';
+import { OWNER, type TransportOwner } from './transport/owner.ts';
 
 const OPTIONS = `node storage transport rules log clock traceClock seed snapshots from reuse membership cluster metadata
   splitBrain handOverMs`;
@@ -38,11 +38,12 @@ async function startSystem(options: SystemOptions | ClusterSystemOptions): Promi
   const storage = options.storage ?? createMemoryStorage();
   const { incarnation } = await storage.open(options.node);
   const system = new NodeSystem(options, storage, incarnation, incarnation === 1 ? resumed : undefined);
-  const owner = {
+  const owner: TransportOwner = {
     host: system.internals.host,
     incarnation,
     hasRules: Boolean(options.rules),
     allows: system.post.allows,
+    learn: (facts) => system.post.sessions?.learn(facts),
   };
   const events = { ...system.post.events, [OWNER]: owner };
   try {

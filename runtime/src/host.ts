@@ -36,6 +36,12 @@ export interface CellHost {
   later(turn: () => void): void;
   /** Sends from an actor on this node. */
   send(from: Address, to: Address, message: Message, step?: SpanOfStep, receipt?: DurabilityWaiter): void;
+  /**
+   * Checks a message of a step before the step counts. If it is a reply, its `ask` fails too, unless that is the
+   * `caller` of the step, who learns of the step's failure.
+   * @throws SynodError `NOT_SERIALISABLE`, `FRAME_TOO_LARGE`.
+   */
+  checkSend(to: Address, message: Message, caller: Address | undefined): void;
   /** Rejects the `ask` that has the address `from`, on any node. Returns false for other senders. */
   failRequest(from: Address, error: SynodError): boolean;
   /** Writes a warning to the log. */

@@ -10,6 +10,12 @@ export interface DurabilityWaiter {
   reject(error: unknown): void;
 }
 
+/** The bytes of a message from another node, which count against the credit of that node while the message waits. */
+export interface Charge {
+  readonly bytes: number;
+  readonly backlog: { add(bytes: number): void; remove(bytes: number): void };
+}
+
 /** A message that has reached the node of its receiver. `Tracer.idOf` converts `id` to text. */
 export interface ArrivedMessage {
   readonly kind: 'message';
@@ -24,6 +30,7 @@ export interface ArrivedMessage {
    * or a session waits. Without it, a full mailbox refuses the message.
    */
   readonly pacing?: 'throws' | 'waits' | undefined;
+  readonly charge?: Charge | undefined;
   /** The error for an `ask` that can get no reply. The message's step sets it. */
   notTaken?: SynodError;
 }
@@ -74,6 +81,7 @@ export class Mailbox {
   #own = 0;
   /** The number of sends for which a place is reserved. */
   #promised = 0;
+  #chargedBytes = 0;
   #waiting: { readonly senders: (() => void)[]; readonly app: (() => void)[] } | undefined;
 
   constructor({ capacity = 10_000, overflow }: MailboxOptions = {}) {
@@ -88,6 +96,16 @@ export class Mailbox {
   /** Whether senders must wait. */
   get isFull(): boolean {
     return this.#overflow === undefined && this.#messages - this.#carried >= this.#capacity;
+  }
+
+  /** The bytes of the messages that sessions have delivered. */
+  get chargedBytes(): number {
+    return this.#chargedBytes;
+  }
+
+  /** Whether an actor of this node waits for room. */
+  get isAwaited(): boolean {
+    return this.#waiting !== undefined && this.#waiting.senders.length > 0;
   }
 
   /** Whether the app's `send` throws. Only its own messages count, so that a busy peer cannot make it fail. */
@@ -179,7 +197,8 @@ export class Mailbox {
     const rest = this.messages;
     this.#entries = NO_ENTRIES;
     this.#head = 0;
-    this.#messages = this.#carried = this.#own = 0;
+    this.#carried = 0;
+    for (const message of rest) this.#removed(message);
     return rest;
   }
 
@@ -188,14 +207,21 @@ export class Mailbox {
     else this.#entries.push(entry);
     if (entry.kind !== 'message') return;
     this.#messages++;
+    if (entry.charge && !this.#overflow) {
+      this.#chargedBytes += entry.charge.bytes;
+      entry.charge.backlog.add(entry.charge.bytes);
+    }
     if (entry.pacing !== 'throws') return;
     this.#own++;
     if (this.#promised > 0) this.#promised--;
   }
 
-  #removed({ pacing }: ArrivedMessage): void {
+  #removed({ pacing, charge }: ArrivedMessage): void {
     this.#messages--;
     if (pacing === 'throws') this.#own--;
+    if (!charge || this.#overflow) return;
+    this.#chargedBytes -= charge.bytes;
+    charge.backlog.remove(charge.bytes);
   }
 
   #waiters() {

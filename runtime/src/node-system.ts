@@ -225,6 +225,7 @@ export class NodeSystem implements System {
 
   send(to: Address, message: Message, options?: unknown): void {
     checkNoOptions('send', options);
+    this.post.checkSend(to, message);
     if (isSingletonAddress(to)) this.#singletons.submit(to, message);
     else this.post.submit(this.#embedder, to, message);
   }

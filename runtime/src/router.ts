@@ -1,19 +1,23 @@
 import { type Address, actorOf, address, type Envelope, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import type { DropReason } from '@synod/protocol/internal/trace';
 import { localPrototypeOf } from '@synod/statechart/internal';
 import { isAskAddress, isAskName, type PendingAsks } from './asks.ts';
 import type { Cell } from './cell.ts';
+import { waitForMailbox } from './cells/pause.ts';
 import type { Clock } from './clock.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
 import type { Reporter } from './log.ts';
 import type { ArrivedMessage, DurabilityWaiter } from './mailbox.ts';
 import { refusalMessageFor } from './refusals.ts';
 import { type PeerRules, readRules, refuseByRules, refuseRelayed } from './rules.ts';
+import type { Backlogs } from './session/backlogs.ts';
 import { isOfSession, isPublication, isSessionControl } from './session/envelopes.ts';
 import { GapGuard } from './session/gap-guard.ts';
+import { whyUnsendable } from './session/sendable.ts';
 import { Sessions } from './session/sessions.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
-import { actorParkedError, actorUnknownError } from './system-errors.ts';
+import { actorParkedError, actorUnknownError, mailboxFullError, replyUnsentError } from './system-errors.ts';
 import type { Tracer } from './tracer.ts';
 import { DELIVERY, deliveryOf, messageDeliveries, type TrackedEnvelope, WITHDRAWN } from './transport/delivery.ts';
 import { isRefusal, TOKEN_IN_USE_CODE, tokenInUseError } from './transport/endings.ts';
@@ -64,8 +68,8 @@ export class MessageRouter {
   readonly #parts: RouterParts;
   /** The actor names of recent local addresses, so that an address is not split and hashed for each message. */
   readonly #names = new Map<Address, string>();
-  /** An actor whose mailbox the last message from another node has filled. */
-  #filled: Cell | undefined;
+  /** The backlogs of the session whose message is being delivered. A publication may enter several mailboxes. */
+  #backlogs: Backlogs | undefined;
   readonly #allows: ReturnType<typeof readRules> | undefined;
   #isTaking = true;
 
@@ -78,7 +82,7 @@ export class MessageRouter {
       new Sessions({
         ...parts,
         transport,
-        deliver: (envelope) => this.#receive(envelope),
+        deliver: (envelope, backlogs) => this.#receive(envelope, backlogs),
         lose: (reason, envelope, detail) => this.#lost(reason, envelope, detail),
         warn: (code, text) => reporter.warn(code, text),
       });
@@ -141,11 +145,14 @@ export class MessageRouter {
     } else if (this.sessions) {
       const envelope = this.#envelopeOf(id, from, to, message, traceparent);
       const sender = this.#localActor(from) ?? '';
-      const channels = cells.get(sender)?.protocol.channels;
-      if (channels === 'lossy' || envelope[DELIVERY]?.isLossy) return this.sessions.bypass(envelope);
+      const cell = cells.get(sender);
+      const channels = cell?.protocol.channels;
+      if (channels === 'lossy' || envelope[DELIVERY]?.isLossy)
+        return this.sessions.bypass(envelope, !cells.services.has(sender));
       const isCounted = channels === 'reliable' && isLossLogged(to);
       this.sessions.send(
         isCounted ? { ...envelope, nth: this.gaps.next(sender, to) } : envelope,
+        pacing === 'throws' ? 'app' : cell?.isProtocol === false ? cell : undefined,
         sender === this.recorder,
       );
     } else {
@@ -171,6 +178,18 @@ export class MessageRouter {
     return traceparent === undefined ? envelope : { ...envelope, traceparent };
   }
 
+  /** Says why a message for another node, or for a singleton that may be on one, cannot be sent. */
+  whyUnsendable(to: Address, message: Message): SynodError | undefined {
+    if (!this.sessions || to === ENTITY_OUTBOX || this.#localActor(to) !== undefined) return undefined;
+    return whyUnsendable(to, message, this.#parts.tracer, this.sessions.maxBytes);
+  }
+
+  /** @throws SynodError `NOT_SERIALISABLE`, `FRAME_TOO_LARGE`. */
+  checkSend(to: Address, message: Message): void {
+    const error = typeof message?.type === 'string' && this.whyUnsendable(to, message);
+    if (error) throw error;
+  }
+
   /** Sends from the app. @throws SynodError `MESSAGE_INVALID`; `MAILBOX_FULL`, unless a request reports it. */
   submit(from: Address, to: Address, message: Message, receipt?: DurabilityWaiter): void {
     if (typeof message?.type !== 'string')
@@ -181,7 +200,7 @@ export class MessageRouter {
     const { cells, asks } = this.#parts;
     const local = this.#localActor(to);
     const cell = cells.get(local ?? actorOf(to));
-    if (local !== undefined && cell?.refusesApp && !receipt && !asks.deliveryAt(from)) throw mailboxFull(to);
+    if (local !== undefined && cell?.mailbox.refusesApp && !receipt && !asks.deliveryAt(from)) throw mailboxFullError(to);
     // Copy the event, because the app may reuse it. Messages to protocols are not copied, because spans track them by
     // identity.
     const isCopied = cell?.isProtocol === false && localPrototypeOf(message) === Object.prototype;
@@ -191,14 +210,11 @@ export class MessageRouter {
   /** Resolves when the app can send to `to` without an error or a loss for lack of room. */
   async room(to: Address): Promise<void> {
     const actor = this.#localActor(to);
-    await (actor === undefined ? this.sessions?.room(nodeOf(to)) : this.#parts.cells.get(actor)?.room());
+    await (actor === undefined ? this.sessions?.room(to) : this.#parts.cells.get(actor)?.mailbox.room());
   }
 
-  /**
-   * Handles a message from another node. The transport has verified `from`, but the message is untrusted.
-   * Returns a receiver that has no more room. A publication may have several.
-   */
-  #receive(envelope: Envelope): Cell | undefined {
+  /** Handles a message from another node. The transport has verified `from`, but the message is untrusted. */
+  #receive(envelope: Envelope, backlogs?: Backlogs): void {
     const { tracer, control, asks, reporter, cells, resumed } = this.#parts;
     const { id, from, to, message } = envelope;
     const refusal =
@@ -207,22 +223,21 @@ export class MessageRouter {
     if (refusal) {
       this.forbidden++;
       reporter.refused(refusal.code, refusal.message);
-      return void this.#refuse(envelope, 'forbidden', refusal, refusal.message);
+      return this.#refuse(envelope, 'forbidden', refusal, refusal.message);
     }
     tracer.receive(envelope.clock, from);
-    this.#filled = undefined;
+    this.#backlogs = backlogs;
     const actor = actorOf(to);
     if (actor === SYSTEM_ACTOR && actorOf(from) === SYSTEM_ACTOR) {
       // The node's services answer at once, and the trace must show the cause before its effects.
       tracer.record({ type: 'deliver', id, from, to, message: message.type });
-      if (control(envelope)) return this.#filled;
+      if (control(envelope)) return;
     }
     // A node that starts from a snapshot keeps the messages for actors that do not run yet.
     const gap = envelope.nth !== undefined && (cells.has(actor) || resumed) && this.gaps.check(actor, envelope);
-    if (gap) return void this.#refuse(envelope, 'invalid-message', gap, gap.message);
+    if (gap) return this.#refuse(envelope, 'invalid-message', gap, gap.message);
     this.deliver(envelope);
     this.arrived?.(envelope);
-    return this.#filled;
   }
 
   /** Delivers to a newly spawned actor the messages that were in flight to it in the snapshot. */
@@ -239,11 +254,12 @@ export class MessageRouter {
   deliver(envelope: Envelope, isKept = 'session' in envelope): void {
     const { id, from, to, message, traceparent } = envelope;
     const actor = actorOf(to);
-    const valid = this.#parts.cells.get(actor)?.validate(message, from) ?? { message };
+    const cell = this.#parts.cells.get(actor);
+    const valid = cell?.validate(message, from) ?? { message };
+    if (!valid.message) return this.#refuse(envelope, 'invalid-message', valid.error, valid.error.message);
     const pacing = isKept ? 'waits' : undefined;
-    if (valid.message)
-      return this.#deliver(actor, { kind: 'message', id, from, to, message: valid.message, traceparent, pacing });
-    this.#refuse(envelope, 'invalid-message', valid.error, valid.error.message);
+    const charge = cell && envelope.session && this.#backlogs?.chargeFor(cell, message);
+    this.#deliver(actor, { kind: 'message', id, from, to, message: valid.message, traceparent, pacing, charge });
   }
 
   /** The name of the actor at an address of this node; undefined for another node. */
@@ -266,9 +282,9 @@ export class MessageRouter {
     if (cell || (isAskName(actor) && asks.answer(to, message))) {
       if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
       const refused = cell?.post(entry);
-      if (refused) this.#refuse(refused, 'mailbox-full', mailboxFull(to));
-      else if (cell?.isFull && nodeOf(from) !== this.#parts.node) this.#filled = cell;
-      else if (cell?.isFull) cells.get(actorOf(from))?.waitFor(cell);
+      if (refused) return this.#refuse(refused, 'mailbox-full', mailboxFullError(to));
+      const sender = cell?.isFull && cells.get(this.#localActor(from) ?? '');
+      if (sender) waitForMailbox(sender, cell);
     } else if (!this.#parts.resumed?.keep(entry)) this.#refuse(entry, 'dead-letter', actorUnknownError(to));
   }
 
@@ -338,6 +354,7 @@ export class MessageRouter {
       const error = isSecondTab ? tokenInUseError(node) : new SynodError('MESSAGE_UNDELIVERED', text, { definite });
       if (asks.fail(from, error)) return;
     }
+    if (reason === 'too-large' || reason === 'not-serialisable') this.failRequest(to, replyUnsentError(detail));
     if ((isLossLogged(to) || isPublication(envelope)) && detail !== WITHDRAWN)
       reporter.lostOnTheWay(reason, envelope, detail);
   }
@@ -347,9 +364,3 @@ export class MessageRouter {
  * Whether to log a lost message to this address. Late replies, and replies to the embedder's `send`, are not logged.
  */
 const isLossLogged = (to: Address): boolean => !isAskAddress(to) && actorOf(to) !== SYSTEM_ACTOR;
-
-const mailboxFull = (to: Address) =>
-  new SynodError(
-    'MAILBOX_FULL',
-    `The mailbox of ${to} is full; await system.room(address) before each message of a burst, or try again later.`,
-  );

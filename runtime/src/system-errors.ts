@@ -65,3 +65,13 @@ export const notStoredError = (): SynodError =>
 
 export const actorUnknownError = (actor: string): SynodError =>
   new SynodError('ACTOR_UNKNOWN', `No actor ${actor} is running; start it first.`);
+
+/** The error is not definite, because the request has reached its actor. */
+export const replyUnsentError = (why: string): SynodError =>
+  new SynodError('REPLY_UNSENT', `The request has arrived, but its reply could not be sent. ${why}`, { definite: false });
+
+export const mailboxFullError = (to: Address): SynodError =>
+  new SynodError(
+    'MAILBOX_FULL',
+    `The mailbox of ${to} is full; await system.room(address) before each message of a burst, or try again later.`,
+  );

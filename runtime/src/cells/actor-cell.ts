@@ -176,7 +176,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   request(step: () => StepTransaction, { type }: EventObject): void {
     const { live } = this;
     const cause = { type: String(type).startsWith('xstate.') ? undefined : type };
-    if (!this.isHeld && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
+    if (!this.isHeld && !this.isPaused && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
       return this.run(step, cause);
     this.#queued++;
     const run = () => {

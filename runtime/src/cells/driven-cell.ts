@@ -26,6 +26,7 @@ import type { CellDriver, RestoredPromises } from './cell-driver.ts';
 import { CellHold } from './cell-hold.ts';
 import type { JournalReceipt } from './journal.ts';
 import { SentEvents } from './sent-events.ts';
+import { refuseUnsendable } from './step-outputs.ts';
 import type { CellOptions, StepCause } from './types.ts';
 
 /** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots omit it. */
@@ -114,7 +115,7 @@ export class DrivenCell extends ActorCell {
     if (host.tracer.watched || host.instruments.spans || this.phase !== 'running' || this.mailbox.length > 0)
       return host.send(from, to, message, undefined, receipt);
     const entry: ArrivedMessage = { kind: 'message', id: host.tracer.tick(), from, to, message, receipt };
-    if (isAlone && !this.isHeld) this.take(entry);
+    if (isAlone && !this.isHeld && !this.isPaused) this.take(entry);
     else this.post(entry);
   }
 
@@ -136,6 +137,7 @@ export class DrivenCell extends ActorCell {
     const { entry } = step.cause;
     const { live } = this;
     this.#isKilled ||= this.hasEnded;
+    if (live) refuseUnsendable(this.host, transaction, step.outputs, step.cause);
     if (!live || transaction.failure) return undefined;
     for (const actor of live.living) step.isBusy ||= hasEffects(actor) && !transaction.stopped.includes(actor);
     if (step.isBusy)

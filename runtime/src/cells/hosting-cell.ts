@@ -16,7 +16,7 @@ import { ActorCell } from './actor-cell.ts';
 import { ACTOR_FIELD, actorFieldChanges } from './actor-field.ts';
 import { KeptOutputs } from './kept-outputs.ts';
 import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
-import { outputsOf } from './step-outputs.ts';
+import { outputsOf, refuseUnsendable } from './step-outputs.ts';
 import type { StepCause } from './types.ts';
 
 /** The durable field that holds what migrations have dropped. */
@@ -108,7 +108,10 @@ export class HostingCell extends ActorCell {
     const { live } = this;
     this.isHeld = true;
     const step = take();
-    if (step.emitted.length > 0) refuseEntityMessages(step);
+    if (step.emitted.length > 0) {
+      refuseEntityMessages(step);
+      refuseUnsendable(this.host, step, outputsOf(step), cause);
+    }
     const mustSave = this.isDurable && this.live === live && !step.failure && step.hasChanged;
     let changes = mustSave ? this.saveStep(step, actorFieldChanges) : undefined;
     if (changes && cause.start && this.#dropped) changes = [...changes, droppedFieldChange(this.#dropped.after)];

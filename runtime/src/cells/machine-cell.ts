@@ -30,9 +30,9 @@ export class MachineCell extends ProtocolCell {
     const wall = wallClockOf(host.clock);
     super(host, address, bareProtocol(engine.machine), options, {
       machine: engine.machine,
-      initial: (input) => asStepOfApp(withWallClock(wall, () => engine.initial(input))),
+      initial: (input) => asStepOfApp(host, withWallClock(wall, () => engine.initial(input))),
       step: (snapshot, event, taken, asked) =>
-        asStepOfApp(withWallClock(wall, () => engine.step(snapshot, event, taken, asked))),
+        asStepOfApp(host, withWallClock(wall, () => engine.step(snapshot, event, taken, asked)), senderOf(event)),
     });
   }
 
@@ -108,11 +108,15 @@ export function normaliseAppEffect(effect: Effect): Effect {
   return to.length > 0 ? { ...effect, to } : { kind: 'emit', event: effect.unfit };
 }
 
-function asStepOfApp(step: Step<AnyMachineSnapshot>): Step<AnyMachineSnapshot> {
+/** @throws the error of the machine, or of a message that cannot be sent. */
+function asStepOfApp(host: CellHost, step: Step<AnyMachineSnapshot>, caller?: Address): Step<AnyMachineSnapshot> {
   const { snapshot, effects } = step;
   if (snapshot.status === 'error') throw snapshot.error;
   const hasUnfit = effects.some((effect) => effect.kind === 'send' && effect.unfit);
-  return hasUnfit ? { snapshot, effects: effects.map(normaliseAppEffect) } : step;
+  const fit = hasUnfit ? { snapshot, effects: effects.map(normaliseAppEffect) } : step;
+  for (const effect of fit.effects)
+    if (effect.kind === 'send') for (const to of effect.to) host.checkSend(to, effect.message, caller);
+  return fit;
 }
 
 const protocols = new WeakMap<AnyStateMachine, Protocol>();

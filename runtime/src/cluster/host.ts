@@ -28,7 +28,7 @@ export interface ClusterHost {
   send(to: Address, message: Message): void;
   /** Sends a message that is repeated if it gets lost, outside the session. */
   sendLossy(to: Address, message: Message): void;
-  readonly post: Pick<MessageRouter, 'deliver' | 'isDuplicate'>;
+  readonly post: Pick<MessageRouter, 'checkSend' | 'deliver' | 'isDuplicate'>;
   isAlive(actor: string): boolean;
   isParked(actor: string): boolean;
   /** Reports that all actors of a node have ended. */

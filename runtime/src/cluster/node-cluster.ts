@@ -61,8 +61,11 @@ export class NodeCluster implements ClusterHandle {
     });
     const facts = this.#facts;
     this.registry = new FactRegistry({ node, facts, isAlive, isParked: (actor) => host.isParked(actor) });
-    const publish = (other: string, topic: string, message: Message) =>
-      this.#sendControl(other, { type: 'Publish', topic, message });
+    const publish = (other: string, topic: string, message: Message) => {
+      const publication = { type: 'Publish', topic, message } as const;
+      host.post.checkSend(address(SYSTEM_ACTOR, other), publication);
+      this.#sendControl(other, publication);
+    };
     this.topics = new FactTopics({ node, self: address(SYSTEM_ACTOR, node), facts, isAlive, publish, send });
     this.#partitions = new Partitions(options, this.#members, {
       ...host,

@@ -19,7 +19,7 @@ export interface Topics {
   /**
    * Publishes a message to all subscribers. It is sent once to each node that has subscribers.
    * Delivery is always asynchronous.
-   * @throws SynodError `TOPIC_INVALID`.
+   * @throws SynodError `TOPIC_INVALID`; if another node subscribes, `NOT_SERIALISABLE` or `FRAME_TOO_LARGE`.
    */
   publish<TMessage extends Message = AnyMessage>(topic: string, message: TMessage): void;
   /**

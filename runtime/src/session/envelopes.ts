@@ -15,6 +15,18 @@ export const isPublication = ({ to, message }: Pick<Envelope, 'to' | 'message'>)
 export const isOfSession = (envelope: Envelope): boolean =>
   envelope.session !== undefined || isSessionControl(envelope);
 
+/** Marks an envelope outside a session that must not overtake the session's messages. Serialisers skip symbols. */
+export const IN_TURN = Symbol.for('synod.inTurn');
+
+/**
+ * Whether a transport may send an envelope before the messages of sessions that wait for the link. A Probe or a Close
+ * speaks of the messages before it, so it stays behind them.
+ */
+export const mayOvertake = (envelope: Envelope): boolean =>
+  envelope.session === undefined &&
+  !(IN_TURN in envelope) &&
+  !(isSessionControl(envelope) && ['session.Probe', 'session.Close'].includes(envelope.message.type));
+
 /** Whether an envelope of a session asks for an answer, and does no harm if it arrives several times. */
 export const isSessionCall = ({ message: { type }, session }: Envelope): boolean =>
   session === undefined && (type === 'session.Open' || type === 'session.Probe');

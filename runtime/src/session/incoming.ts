@@ -7,17 +7,13 @@ import {
   type SessionDelivery,
   type ToReceiver,
 } from '@synod/protocol/internal/session';
+import { Backlogs } from './backlogs.ts';
 import { ChartRunner } from './chart-runner.ts';
 import { SKIP } from './envelopes.ts';
 import { type Link, randomOrigin, type SenderFacts, WINDOW } from './link.ts';
 
-/** An actor whose mailbox is full. */
-export interface FullMailbox {
-  whenRoom(callback: () => void): void;
-}
-
-/** Delivers a message of a session. Returns its receiver if that has no more room. */
-export type Deliver = (envelope: Envelope) => FullMailbox | undefined;
+/** Delivers a message of a session, and charges it to `backlogs` for each mailbox that it enters. */
+export type Deliver = (envelope: Envelope, backlogs: Backlogs) => void;
 
 type Stamp = NonNullable<Envelope['session']>;
 
@@ -34,7 +30,8 @@ export class IncomingSession {
   #run: Envelope[] = [];
   /** The run for which the chart is taking a step. */
   #taken: Envelope[] = [];
-  readonly #full = new Set<FullMailbox>();
+  // A mailbox reports while it hands out a message, and no step of the session may run then.
+  readonly #backlogs = new Backlogs(() => void RESOLVED.then(() => this.#stateCredits()));
   /** When this node has last lost a session with the other one, at the latest. */
   #since: number;
   #isSilent = false;
@@ -85,6 +82,7 @@ export class IncomingSession {
 
   receive(message: ToReceiver & SenderFacts): void {
     if (message.type === 'session.Open') this.sender = message;
+    if (message.type === 'session.Probe' && this.#backlogs.isAnyLagging) this.#stateCredits();
     this.#chart.take({ ...message, from: this.#link.peer });
   }
 
@@ -119,17 +117,18 @@ export class IncomingSession {
     const offset = run[0]?.session?.[2] ?? 0;
     for (let number = first; number <= last; number++) {
       const envelope = run[number - offset] as Envelope;
-      const full = envelope.message.type === SKIP ? undefined : this.#deliver(envelope);
-      if (full && !this.#full.has(full)) this.#pauseFor(full);
+      if (envelope.message.type !== SKIP) this.#deliver(envelope, this.#backlogs);
     }
+    this.#stateCredits();
   }
 
-  #pauseFor(mailbox: FullMailbox): void {
-    this.#full.add(mailbox);
-    this.#chart.take({ type: 'session.pause' });
-    mailbox.whenRoom(() => {
-      this.#full.delete(mailbox);
-      if (this.#full.size === 0) this.#chart.take({ type: 'session.resume' });
-    });
+  /** A sender that ignores its credit is stopped, with the messages for all other actors. */
+  #stateCredits(): void {
+    const { isOverdrawn, isAnyLagging } = this.#backlogs;
+    const { isFull } = this.#chart.context;
+    if (isOverdrawn && !isFull) this.#chart.take({ type: 'session.pause' });
+    const credits = isAnyLagging ? this.#backlogs.credits(this.#link.isPage()) : {};
+    this.#chart.take({ type: 'session.credit', credits });
+    if (isFull && !isOverdrawn) this.#chart.take({ type: 'session.resume' });
   }
 }

@@ -8,6 +8,15 @@ import type { Interruption } from './interruptions.ts';
 /** How many messages may be on their way to one node. The send queue of a transport holds more by default. */
 export const WINDOW = 4_096;
 
+/** How many bytes may be unconfirmed, or wait in the mailbox of one actor, before the senders of that actor wait. */
+export const CREDIT_BYTES = 8 * 1024 * 1024;
+
+/** A session stops for all its actors while one of them has got this much more than its credit. */
+export const OVERDRAFT_BYTES = 56 * 1024 * 1024;
+
+/** The memory that a waiting message needs besides its contents, roughly. */
+export const OVERHEAD_BYTES = 200;
+
 /** What the runtime adds to each message of the charts. */
 export const senderFacts = v.object({
   /** The incarnation of the node, as its cluster knows it. */
@@ -37,6 +46,10 @@ export interface Link {
   lose(reason: DropReason, envelope: Envelope, detail: string): void;
   /** Reports that a session has ended with a possible loss. */
   interrupted(reason: Interruption): void;
+  /** Whether the other node is a page, for which no actor waits. */
+  isPage(): boolean;
+  /** The size of the largest message that the transport carries, with its envelope. */
+  maxBytes(): number;
   /** The `run` of the other node that was heard last. */
   lastRun(): number | undefined;
 }

@@ -1,6 +1,7 @@
 import { type Envelope, isSynodError } from '@synod/protocol';
 import type { ActorOutput } from '@synod/protocol/internal/host';
 import {
+  type Credits,
   type SenderContext,
   type SenderRequest,
   type SessionEnded,
@@ -9,20 +10,19 @@ import {
   type ToSender,
 } from '@synod/protocol/internal/session';
 import type { DropReason } from '@synod/protocol/internal/trace';
+import { isAskAddress } from '../asks.ts';
 import { decodeEnvelope, ENCODED, type EncodedEnvelope, encodeEnvelope } from '../transport/codec.ts';
 import { DELIVERY, deliveryOf, type TrackedEnvelope, WITHDRAWN } from '../transport/delivery.ts';
 import { ChartRunner } from './chart-runner.ts';
-import { isPublication, SKIP } from './envelopes.ts';
+import { IN_TURN, isPublication, SKIP } from './envelopes.ts';
+import { Flow, type Origin } from './flow.ts';
 import { type Link, randomOrigin, type SenderFacts, WINDOW } from './link.ts';
 import { type BufferedMessage, SendBuffer } from './send-buffer.ts';
 
 const MIB = 1024 * 1024;
 
-/** More unconfirmed bytes for one node end its session. */
-const BUFFER_BYTES = 64 * MIB;
-
-/** `room` waits while more bytes are unconfirmed. */
-const ROOM_BYTES = 8 * MIB;
+/** A session ends when more bytes are unconfirmed whose senders do not wait. */
+export const BUFFER_BYTES = 64 * MIB;
 
 /** How many bytes may be on their way. The send queue of a transport holds more by default. */
 const WINDOW_BYTES = 4 * MIB;
@@ -47,10 +47,12 @@ export class OutgoingSession {
   receiver: SenderFacts | undefined;
   /** Called after each step of the chart. */
   readonly observers = new Set<() => void>();
+  readonly flow: Flow;
   readonly #link: Link;
   readonly #chart: ChartRunner<SenderContext, ToSender | SenderRequest>;
   #buffer = new SendBuffer();
   #isDue = false;
+  #isStopped = false;
   /** The time of the first message that the chart has not got yet. */
   #turnAt = 0;
   /** The detail for the end that this node has asked for. */
@@ -61,9 +63,12 @@ export class OutgoingSession {
   #loss: Pick<SenderFacts, 'loss' | 'lossFor'> | undefined;
   /** The number of a message that none outside the session may overtake, and those that wait for it. */
   #barrier: { number: number; readonly behind: Envelope[] } | undefined;
+  /** The number of the last such message. Until it is confirmed, the transport must not let others overtake it. */
+  #lastBarrier = 0;
 
   constructor(link: Link) {
     this.#link = link;
+    this.flow = new Flow(this, link.isPage);
     const input = { peer: link.peer, timeoutMs: TIMEOUT_MS, window: WINDOW, origin: randomOrigin() };
     this.#chart = new ChartRunner(sender, input, link.clock, (outputs) => this.#conclude(outputs));
   }
@@ -72,8 +77,12 @@ export class OutgoingSession {
     return this.#chart.state === 'open';
   }
 
-  get hasRoom(): boolean {
-    return this.#buffer.bytes < ROOM_BYTES;
+  get credits(): Credits {
+    return this.#isStopped ? {} : this.#chart.context.credits;
+  }
+
+  get unconfirmedBytes(): number {
+    return this.#buffer.bytes;
   }
 
   get unconfirmed(): readonly BufferedMessage[] {
@@ -81,35 +90,45 @@ export class OutgoingSession {
   }
 
   /** Buffers a message. The chart gets all messages of a turn in one step. */
-  send(envelope: Writable<EncodedEnvelope>, isBarrier: boolean): void {
+  send(envelope: Writable<EncodedEnvelope>, origin: Origin, isBarrier: boolean): void {
     const link = this.#link;
-    if (this.#buffer.bytes >= BUFFER_BYTES)
+    const isExcused = this.flow.excuses(origin, envelope.to);
+    if (!isExcused && this.#buffer.countedBytes >= BUFFER_BYTES)
       this.end(endedBecause(`The buffer for ${link.node} was full (await system.room to send more slowly)`));
     // The stamp is a guess, which saves the transport a second encoding if it is right.
     const { ticket, round } = this.#chart.context;
     envelope.session = [ticket, round, this.#buffer.last + 1];
     try {
-      envelope[ENCODED] = encodeEnvelope(envelope, BUFFER_BYTES);
+      envelope[ENCODED] = encodeEnvelope(envelope, link.maxBytes());
     } catch (error) {
       if (!isSynodError(error)) throw error;
       const reason = error.code === 'FRAME_TOO_LARGE' ? 'too-large' : 'not-serialisable';
-      return link.lose(reason, envelope, `${error.code}: ${error.message}`);
+      return this.#refuse(reason, envelope, `${error.code}: ${error.message}`);
     }
     // A transport of the app may read the message, and the app may have reused it by then.
     envelope.message = { ...envelope.message };
     if (!this.#isDue) this.#turnAt = link.clock.now();
-    const message = { envelope, bytes: envelope[ENCODED], sentAt: this.#turnAt, isGivenUp: false };
+    const message = { envelope, bytes: envelope[ENCODED], sentAt: this.#turnAt, isExcused, isGivenUp: false };
     this.#buffer.push(message);
     deliveryOf(envelope)?.held({ withdrawn: () => this.#giveUp(message, 'unreachable', WITHDRAWN) });
-    if (isBarrier) this.#barrier = { number: this.#buffer.last, behind: this.#barrier?.behind ?? [] };
+    if (isBarrier) {
+      this.#lastBarrier = this.#buffer.last;
+      this.#barrier = { number: this.#lastBarrier, behind: this.#barrier?.behind ?? [] };
+    }
+    if (typeof origin === 'object') this.flow.pace(origin, envelope.to);
     if (this.#isDue) return;
     this.#isDue = true;
     void RESOLVED.then(() => this.flush());
   }
 
-  /** Sends a message outside the session. It stays behind the session's messages, unless these have to wait. */
-  bypass(envelope: Envelope): void {
+  /**
+   * Sends a message outside the session. It stays behind the session's messages, unless these have to wait.
+   * With `isRecorded`, it stays behind a barrier in any case.
+   */
+  bypass(envelope: Envelope, isRecorded: boolean): void {
     if (this.#isDue) this.flush();
+    if (!isRecorded || !this.#buffer.at(this.#lastBarrier)) return this.#link.transmit(envelope);
+    Object.assign(envelope, { [IN_TURN]: true });
     if (this.#barrier) this.#barrier.behind.push(envelope);
     else this.#link.transmit(envelope);
   }
@@ -154,7 +173,8 @@ export class OutgoingSession {
   refused(reason: DropReason, { id, session }: Envelope, detail: string): void {
     const message = session && this.#buffer.at(session[2]);
     if (message?.envelope.id !== id) return;
-    this.#giveUp(message, reason, detail);
+    if (!message.isGivenUp) this.#refuse(reason, message.envelope, detail);
+    message.isGivenUp = true;
     // The Probe reveals the gap. It is late, because the transport may be reporting from within its queue.
     void RESOLVED.then(() => this.probe());
   }
@@ -170,6 +190,7 @@ export class OutgoingSession {
   /** Stops at once, as a crash does. */
   stop(): void {
     this.#chart.stop();
+    this.#isStopped = true;
     this.#buffer = new SendBuffer();
     this.#notify();
   }
@@ -184,7 +205,7 @@ export class OutgoingSession {
     // The end comes first, because the Close tells the receiver of its loss.
     for (const output of outputs) if (output.kind === 'emit') this.#ended((output.event as SessionEnded).by);
     for (const output of outputs) if (output.kind === 'send') this.#transmit(output.message as ToReceiver);
-    // Heartbeats wait behind the barrier, so it falls if the session makes no progress.
+    // The heartbeats of recorded protocols wait behind the barrier, so it falls if the session makes no progress.
     if (this.#barrier && (stalledMs > 0 || (this.isOpen && this.#chart.context.sent >= this.#barrier.number)))
       this.#liftBarrier();
     this.#notify();
@@ -230,6 +251,7 @@ export class OutgoingSession {
       : `has not answered for ${TIMEOUT_MS / 1_000} s`;
     const detail = by === 'host' ? this.#cause : endedBecause(`${node} ${why}`);
     this.receiver = undefined;
+    this.#lastBarrier = 0;
     this.#buffer = new SendBuffer();
     const lost: BufferedMessage[] = [];
     for (const [index, message] of messages.entries()) {
@@ -249,6 +271,12 @@ export class OutgoingSession {
     if (lossFor !== undefined) this.#loss = { loss: randomOrigin(), lossFor };
     // Otherwise there was no such node, and one that starts later has missed nothing.
     else if (by === 'timeout') this.#loss = { loss: randomOrigin() };
+  }
+
+  /** Reports a message that cannot be sent. The session goes on, so only a request or a watch can tell of the gap. */
+  #refuse(reason: DropReason, envelope: Envelope, detail: string): void {
+    this.#link.lose(reason, envelope, detail);
+    if (!deliveryOf(envelope) && !isAskAddress(envelope.to)) this.#link.interrupted('session-ended');
   }
 
   #giveUp(message: BufferedMessage, reason: DropReason, detail: string): void {

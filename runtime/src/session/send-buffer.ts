@@ -1,7 +1,5 @@
 import type { Envelope } from '@synod/protocol';
-
-/** The memory that a buffered message needs besides its encoded bytes, roughly. */
-const OVERHEAD_BYTES = 200;
+import { OVERHEAD_BYTES } from './link.ts';
 
 /** A message that its receiver has not confirmed. */
 export interface BufferedMessage {
@@ -9,6 +7,8 @@ export interface BufferedMessage {
   /** The envelope as it was when the app sent it. */
   readonly bytes: Uint8Array;
   readonly sentAt: number;
+  /** Whether it does not count toward the limit of the buffer, because its sender waits. */
+  readonly isExcused: boolean;
   /** Whether its loss has been reported. Only its number is still sent. */
   isGivenUp: boolean;
 }
@@ -22,9 +22,15 @@ export class SendBuffer {
   #offered = 0;
   #offeredBytes = 0;
   #bytes = 0;
+  #excusedBytes = 0;
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** The bytes that count toward the limit. */
+  get countedBytes(): number {
+    return this.#bytes - this.#excusedBytes;
   }
 
   get messages(): readonly BufferedMessage[] {
@@ -48,6 +54,7 @@ export class SendBuffer {
   push(message: BufferedMessage): void {
     this.#messages.push(message);
     this.#bytes += sizeOf(message);
+    if (message.isExcused) this.#excusedBytes += sizeOf(message);
   }
 
   /** Offers further messages while fewer than `maxBytes` are offered and unconfirmed. Returns how many. */
@@ -63,6 +70,7 @@ export class SendBuffer {
     if (number <= this.#confirmed) return;
     for (const message of this.#messages.splice(0, number - this.#confirmed)) {
       this.#bytes -= sizeOf(message);
+      if (message.isExcused) this.#excusedBytes -= sizeOf(message);
       this.#offeredBytes -= sizeOf(message);
     }
     this.#confirmed = number;

@@ -6,14 +6,16 @@ import * as v from 'valibot';
 import type { Clock } from '../clock.ts';
 import { randomSeed } from '../random.ts';
 import { WITHDRAWN } from '../transport/delivery.ts';
+import type { TransportFacts } from '../transport/owner.ts';
 import type { Transport } from '../transport/transport.ts';
 import { SYSTEM_ACTOR } from '../watches.ts';
 import { drain } from './drain.ts';
 import { isSessionControl } from './envelopes.ts';
+import type { Origin } from './flow.ts';
 import { type Deliver, IncomingSession } from './incoming.ts';
 import { Interruptions } from './interruptions.ts';
 import { type Link, type SenderFacts, senderFacts } from './link.ts';
-import { endedBecause, OutgoingSession } from './outgoing.ts';
+import { BUFFER_BYTES, endedBecause, OutgoingSession } from './outgoing.ts';
 
 /** The sessions with a node may be forgotten after this long without a message. That loses nothing. */
 const FORGET_MS = 600_000;
@@ -47,6 +49,9 @@ interface PeerSessions {
 /** Delivers messages to other nodes once and in order, or reports that it could not. See DESIGN.md. */
 export class Sessions {
   readonly interruptions: Interruptions;
+  /** The size of the largest message that can be sent, with its envelope. */
+  maxBytes = BUFFER_BYTES;
+  #isPage: TransportFacts['isPage'] = () => false;
   readonly #host: SessionsHost;
   readonly #self: Address;
   readonly #clock: Clock;
@@ -66,16 +71,25 @@ export class Sessions {
     this.#knownSince = this.#sweptAt = host.clock.now();
   }
 
-  /** Sends a message in the session. With `isBarrier`, no later message outside the session overtakes it. */
-  send(envelope: Envelope, isBarrier: boolean): void {
-    if (this.#isStopped) this.#host.lose('stopped', envelope, 'NODE_STOPPED: This node has stopped; start it again.');
-    else this.#useAt(envelope.to).outgoing.send(envelope, isBarrier);
+  /** Takes what the transport says about itself. One that says nothing has no pages, and no limit of its own. */
+  learn({ maxBytes, isPage }: TransportFacts): void {
+    this.maxBytes = Math.min(BUFFER_BYTES, maxBytes);
+    this.#isPage = isPage;
   }
 
-  /** Sends a message at most once, outside the session. */
-  bypass(envelope: Envelope): void {
+  /**
+   * Sends a message in the session, and pauses its `origin` if the receiver lacks credit. With `isBarrier`, no later
+   * message outside the session overtakes it, if a snapshot records its sender.
+   */
+  send(envelope: Envelope, origin: Origin, isBarrier: boolean): void {
+    if (this.#isStopped) this.#host.lose('stopped', envelope, 'NODE_STOPPED: This node has stopped; start it again.');
+    else this.#useAt(envelope.to).outgoing.send(envelope, origin, isBarrier);
+  }
+
+  /** Sends a message at most once, outside the session. `isRecorded`: a snapshot may record its sender. */
+  bypass(envelope: Envelope, isRecorded = true): void {
     const peer = this.#peers.size === 0 ? undefined : this.#peers.get(nodeOf(envelope.to));
-    if (peer) peer.outgoing.bypass(envelope);
+    if (peer) peer.outgoing.bypass(envelope, isRecorded);
     else this.#host.transport.send(envelope);
   }
 
@@ -108,14 +122,9 @@ export class Sessions {
     return this.#peers.get(node)?.incoming.isOpen === true;
   }
 
-  /** Resolves once the buffer for `node` has room for many further messages. */
-  room(node: string): Promise<void> {
-    const outgoing = this.#peers.get(node)?.outgoing;
-    if (!outgoing || outgoing.hasRoom) return Promise.resolve();
-    return new Promise((resolve) => {
-      const check = () => outgoing.hasRoom && outgoing.observers.delete(check) && resolve();
-      outgoing.observers.add(check);
-    });
+  /** Resolves once the actor at `to` has credit. */
+  room(to: Address): Promise<void> | undefined {
+    return this.#isStopped ? undefined : this.#useAt(to).outgoing.flow.room(to);
   }
 
   /**
@@ -219,12 +228,14 @@ export class Sessions {
       }),
       transmit: (envelope) => transport.send(envelope),
       interrupted: (reason) => this.interruptions.announce(node, reason),
+      isPage: () => this.#isPage(node),
+      maxBytes: () => this.maxBytes,
       lastRun: () => peer.run,
     };
     const outgoing = new OutgoingSession(link);
-    const take: Deliver = (envelope) => {
+    const take: Deliver = (envelope, backlogs) => {
       outgoing.extend();
-      return deliver(envelope);
+      deliver(envelope, backlogs);
     };
     const peer: PeerSessions = {
       outgoing,

@@ -63,6 +63,13 @@ export interface BatchFrame {
   readonly envelopes: readonly Envelope[];
 }
 
+/** A slice of a batch frame (parts.ts). */
+export interface PartFrame {
+  readonly kind: 'part';
+  readonly bytes: Uint8Array;
+  readonly isLast: boolean;
+}
+
 /** A ping, or the pong that echoes its text. Used on sockets without native pings. */
 export interface PingFrame {
   readonly kind: 'ping' | 'pong';
@@ -77,7 +84,7 @@ interface Renew {
   readonly kind: 'renew';
 }
 
-export type Frame = Hello | WelcomeFrame | Renew | BatchFrame | PingFrame;
+export type Frame = Hello | WelcomeFrame | Renew | BatchFrame | PartFrame | PingFrame;
 
 /** The prefix of a batch frame: the version, `{ kind: 'batch', envelopes: [` and space for the count. */
 const BATCH_HEAD = joined([
@@ -169,6 +176,8 @@ export const encodeHello = (hello: Omit<Hello, 'kind' | 'release'>): Uint8Array 
 export const encodeWelcome = (): Uint8Array => encode({ kind: 'welcome' });
 
 export const encodeRenew = (): Uint8Array => encode({ kind: 'renew' });
+
+export const encodePart = (bytes: Uint8Array, isLast: boolean): Uint8Array => encode({ kind: 'part', bytes, isLast });
 
 export const encodePing = (text: string): Uint8Array => encode({ kind: 'ping', text });
 
@@ -283,6 +292,7 @@ const schemas = new Map<unknown, v.GenericSchema<unknown, Frame>>([
   ],
   ['welcome', v.object({ kind: v.literal('welcome') })],
   ['renew', v.object({ kind: v.literal('renew') })],
+  ['part', v.object({ kind: v.literal('part'), bytes: v.custom<Uint8Array>(isBytes, 'no bytes'), isLast: v.boolean() })],
   ['ping', v.object({ kind: v.literal('ping'), text })],
   ['pong', v.object({ kind: v.literal('pong'), text })],
   ['batch', v.object({ kind: v.literal('batch'), envelopes: v.pipe(v.array(envelope), notEmpty()) })],

@@ -2,6 +2,8 @@ import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol
 import type { Timer } from '../clock.ts';
 import { closeCode, errorCodeOfClose } from './close-codes.ts';
 import { type DialFields, encodeHello, encodeRenew, encodeWelcome, type Frame, type Hello } from './codec.ts';
+import { DataWindow } from './data-window.ts';
+import { deliveryOf } from './delivery.ts';
 import {
   type ConnectionEnd,
   closedByPeerText,
@@ -14,6 +16,7 @@ import { readFrame } from './frame-reader.ts';
 import { FrameWriter } from './frame-writer.ts';
 import { Heartbeat } from './heartbeat.ts';
 import { UnconfirmedFrames } from './in-flight.ts';
+import { FrameCutter, FrameJoiner, knowsParts } from './parts.ts';
 import { RECEIPT, ReadProgress } from './progress.ts';
 import { ConnectionRenewal } from './renewal.ts';
 import type { OutgoingEnvelope } from './send-queue.ts';
@@ -30,7 +33,7 @@ export interface ConnectionEvents {
   batch(connection: Connection, envelopes: readonly Envelope[]): void;
   /** Data is arriving, perhaps a part of a large frame. */
   reading(connection: Connection): void;
-  /** The connection accepts frames again, after it was full or congested. */
+  /** The connection accepts frames again, after it was full or congested, or its window for sessions was. */
   writable(connection: Connection): void;
   /** The peer has confirmed the frames up to a ping. */
   confirmed(connection: Connection): void;
@@ -70,6 +73,10 @@ export class Connection {
   readonly #inFlight: UnconfirmedFrames;
   readonly #renewal: ConnectionRenewal;
   readonly #progress: ReadProgress;
+  readonly #window: DataWindow;
+  readonly #joiner: FrameJoiner;
+  /** The message that is leaving in parts. */
+  #cutter: FrameCutter | undefined;
   #phase: Phase;
   #hello: Hello | undefined;
   #deadline: Timer | undefined;
@@ -85,6 +92,8 @@ export class Connection {
     this.#phase = dialled === undefined ? 'greeting' : 'connecting';
     this.#writer = new FrameWriter(socket, () => this.#unblock());
     this.#inFlight = new UnconfirmedFrames({ clock, limits: queue, ping: (text) => this.#writer.ping(text) });
+    this.#window = new DataWindow(clock, (text) => this.#writer.ping(text));
+    this.#joiner = new FrameJoiner(options.settings.maxFrameBytes);
     this.#heartbeat = new Heartbeat({
       clock,
       intervalMs: heartbeatMs,
@@ -145,9 +154,14 @@ export class Connection {
     return this.#inFlight.isCongested;
   }
 
+  /** How many bytes of sessions a frame may hold now. After 0, the `writable` callback signals a change. */
+  get dataBytes(): number {
+    return this.#window.isOpen && !this.#cutter ? this.#window.quarter : 0;
+  }
+
   /** Whether the peer has confirmed all sent messages. */
   get settled(): boolean {
-    return this.#inFlight.length === 0;
+    return this.#inFlight.length === 0 && !this.#cutter;
   }
 
   /**
@@ -177,11 +191,20 @@ export class Connection {
     else if (this.socket.provenForMs?.() !== undefined) this.#renewal.begin();
   }
 
-  /** Sends one frame. */
+  /** Sends one frame. A message of a session that is larger than `dataBytes` leaves in parts. */
   send(items: readonly OutgoingEnvelope[]): void {
+    this.#heartbeat.start();
+    let dataBytes = 0;
+    for (const { envelope, bytes } of items) if (envelope.session) dataBytes += bytes.length;
+    const [first] = items;
+    if (first && items.length === 1 && dataBytes > this.#window.quarter && knowsParts(this.#hello)) {
+      deliveryOf(first.envelope)?.sent();
+      this.#cutter = new FrameCutter(first, this.#options.settings.maxFrameBytes);
+      return this.#sendParts();
+    }
     this.#writer.batch(items);
     this.#inFlight.add(items);
-    this.#heartbeat.start();
+    this.#window.add(dataBytes);
   }
 
   /** Checks within one heartbeat whether the peer is alive. */
@@ -232,12 +255,11 @@ export class Connection {
 
   #onBytes(bytes: Uint8Array | undefined): void {
     if (this.#phase === 'closed') return;
-    const frame = readFrame(bytes, this.#options.settings.maxFrameBytes, this.#phase === 'greeting');
-    if (frame instanceof SynodError) this.close(frame);
-    else this.#onFrame(frame);
+    this.#onFrame(readFrame(bytes, this.#options.settings.maxFrameBytes, this.#phase === 'greeting'));
   }
 
-  #onFrame(frame: Frame): void {
+  #onFrame(frame: Frame | SynodError | undefined): void {
+    if (!frame || frame instanceof SynodError) return frame && this.close(frame);
     if (frame.kind === 'hello') {
       if (this.#phase !== 'greeting') return this.close(unexpectedFrameError('HANDSHAKE_REPEATED', 'a second hello'));
       this.#phase = 'checking';
@@ -253,10 +275,23 @@ export class Connection {
     if (this.#phase !== 'open')
       return this.close(unexpectedFrameError('HANDSHAKE_EXPECTED', `a ${frame.kind} before the handshake`));
     if (frame.kind === 'batch') return this.#events.batch(this, frame.envelopes);
+    if (frame.kind === 'part') return this.#onFrame(this.#joiner.take(frame));
     if (frame.kind === 'pong') return this.#onPong(frame.text);
     if (frame.kind === 'renew') return this.#renewal.begin({ byPeer: true });
     this.#writer.pingsByFrame = true;
     this.#writer.pong(frame.text);
+  }
+
+  #sendParts(): void {
+    while (this.#cutter && this.#window.isOpen) {
+      const part = this.#cutter.next(this.#window.quarter);
+      this.#writer.write(part);
+      if (this.#cutter.isDone) {
+        this.#inFlight.add([this.#cutter.item]);
+        this.#cutter = undefined;
+      }
+      this.#window.add(part.length);
+    }
   }
 
   #moved(): void {
@@ -268,6 +303,10 @@ export class Connection {
   #onPong(text: string): void {
     if (this.#phase !== 'open') return;
     this.#progress.pong(this.socket.bytesRead);
+    if (this.#window.pong(text)) {
+      this.#sendParts();
+      this.#events.writable(this);
+    }
     // Any other pong shows that the peer is reading the data before the ping.
     if (!this.#inFlight.pong(text)) return this.settled ? undefined : this.#moved();
     this.#heartbeat.confirmed();
@@ -289,7 +328,9 @@ export class Connection {
     this.#deadline?.cancel();
     this.#renewal.cancel();
     this.#heartbeat.stop();
-    this.#events.closed(this, { ...how, wasOpen, unconfirmed: this.#inFlight.clear() });
+    const unconfirmed = [...this.#inFlight.clear(), ...(this.#cutter ? [this.#cutter.item] : [])];
+    this.#cutter = undefined;
+    this.#events.closed(this, { ...how, wasOpen, unconfirmed });
   }
 
   #greet(peer: string): void {

@@ -72,6 +72,11 @@ export class Gateways {
     return 'sent';
   }
 
+  /** Whether this node has looked for `node` behind the other members. */
+  has(node: string): boolean {
+    return this.#routes.has(node);
+  }
+
   /** Handles an envelope with `via` that `peer` has sent. Returns whether it is for this node, and can be believed. */
   receive(peer: string, envelope: Envelope): boolean {
     const host = this.#host;

@@ -2,6 +2,14 @@ import type { Envelope } from '@synod/protocol';
 import type { CellHost } from '../host.ts';
 import type { TransportEvents } from './transport.ts';
 
+/** What the sessions must know about their transport. */
+export interface TransportFacts {
+  /** The size of the largest envelope that it carries. */
+  readonly maxBytes: number;
+  /** Whether a node is no member, and has connected with a token, or can be reached only through a member. */
+  isPage(node: string): boolean;
+}
+
 /** The system that starts a transport. */
 export interface TransportOwner {
   readonly host: Pick<CellHost, 'storage' | 'warn' | 'crashed' | 'escalate'>;
@@ -11,6 +19,8 @@ export interface TransportOwner {
   readonly hasRules: boolean;
   /** Whether its rules allow a message, which may be for an actor of another node. */
   allows(envelope: Envelope): boolean;
+  /** Called by the transport as it starts. */
+  learn(facts: TransportFacts): void;
 }
 
 export const OWNER: unique symbol = Symbol.for('synod.owner');

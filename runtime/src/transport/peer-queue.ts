@@ -1,5 +1,7 @@
 import type { Envelope } from '@synod/protocol';
 import type { DropReason } from '@synod/protocol/internal/trace';
+import { mayOvertake } from '../session/envelopes.ts';
+import type { Connection } from './connection.ts';
 import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import { type OutgoingEnvelope, type QueueLimits, SendQueue } from './send-queue.ts';
 
@@ -11,19 +13,27 @@ interface PeerQueueParts {
   readonly changed: () => void;
 }
 
-/** The messages that wait for one peer. Reports each one that it drops. */
+/**
+ * The messages that wait for one peer. They leave in order, but when those of sessions must wait for the link, all
+ * others overtake them. Reports each one that it drops.
+ */
 export class PeerQueue {
   readonly #parts: PeerQueueParts;
   readonly #queue: SendQueue;
+  /** The messages that have overtaken. They leave first, and no others join them until then. */
+  readonly #ahead: SendQueue;
+  /** False if `#queue` has no message that may overtake. */
+  #mayHaveUrgent = false;
   #hasWithdrawn = false;
 
   constructor(parts: PeerQueueParts) {
     this.#parts = parts;
     this.#queue = new SendQueue(parts.limits);
+    this.#ahead = new SendQueue(parts.limits);
   }
 
   get length(): number {
-    return this.#queue.length;
+    return this.#ahead.length + this.#queue.length;
   }
 
   push(item: OutgoingEnvelope): void {
@@ -32,6 +42,7 @@ export class PeerQueue {
     delivery?.held(this);
     if (delivery?.isWithdrawn) return drop('unreachable', item.envelope, WITHDRAWN);
     this.dropWithdrawn();
+    this.#mayHaveUrgent ||= isUrgent(item);
     for (const { envelope } of this.#queue.push(item)) {
       const detail = `QUEUE_FULL: The send queue for ${node} is full; send less, or raise the limits of queue.`;
       drop('queue-full', envelope, detail);
@@ -42,9 +53,17 @@ export class PeerQueue {
    * Takes the messages of a frame.
    * On a congested link, a request stays here, because it could not be withdrawn from the socket.
    */
-  take(maxBytes: number, isCongested: boolean): OutgoingEnvelope[] {
+  take(maxBytes: number, { isCongested, dataBytes }: Pick<Connection, 'isCongested' | 'dataBytes'>): OutgoingEnvelope[] {
     this.dropWithdrawn();
-    return this.#queue.take(maxBytes, isCongested ? isRequest : undefined);
+    const stays = isCongested ? isRequest : undefined;
+    if (this.#ahead.length > 0) return this.#ahead.take(maxBytes, stays);
+    const frameBytes = this.#queue.first?.envelope.session ? Math.min(maxBytes, dataBytes) : maxBytes;
+    const waits = (item: OutgoingEnvelope) => (dataBytes === 0 && !!item.envelope.session) || !!stays?.(item);
+    const items = this.#queue.take(frameBytes, waits);
+    if (items.length > 0 || !this.#mayHaveUrgent) return items;
+    this.#mayHaveUrgent = false;
+    for (const item of this.#queue.remove(isUrgent)) this.#ahead.push(item);
+    return this.#ahead.take(maxBytes, stays);
   }
 
   withdrawn(): void {
@@ -56,14 +75,17 @@ export class PeerQueue {
   dropWithdrawn(): void {
     while (this.#hasWithdrawn) {
       this.#hasWithdrawn = false;
-      for (const { envelope } of this.#queue.remove(isWithdrawn)) this.#parts.drop('unreachable', envelope, WITHDRAWN);
+      const withdrawn = [...this.#ahead.remove(isWithdrawn), ...this.#queue.remove(isWithdrawn)];
+      for (const { envelope } of withdrawn) this.#parts.drop('unreachable', envelope, WITHDRAWN);
     }
   }
 
   dropAll(reason: DropReason, detail: string): void {
-    for (const { envelope } of this.#queue.clear()) this.#parts.drop(reason, envelope, detail);
+    for (const { envelope } of [...this.#ahead.clear(), ...this.#queue.clear()]) this.#parts.drop(reason, envelope, detail);
   }
 }
+
+const isUrgent = ({ envelope }: OutgoingEnvelope) => mayOvertake(envelope);
 
 const isRequest = ({ envelope }: OutgoingEnvelope) => deliveryOf(envelope) !== undefined;
 

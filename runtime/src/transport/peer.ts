@@ -41,6 +41,8 @@ export interface PeerHost {
 /** The send queue, connection and reconnection state for one other node. */
 export class Peer {
   readonly node: string;
+  /** Whether its last connection has shown a token. */
+  isVisitor = false;
   readonly #host: PeerHost;
   readonly #queue: PeerQueue;
   readonly #backoff: Backoff;
@@ -111,7 +113,7 @@ export class Peer {
     this.#queue.dropWithdrawn();
     const connection = this.#current;
     while (this.#queue.length > 0 && connection?.hasCapacity()) {
-      const items = this.#queue.take(this.#frameBytes, connection.isCongested);
+      const items = this.#queue.take(this.#frameBytes, connection);
       if (items.length === 0) return;
       this.#host.counters.sent += items.length;
       this.#host.counters.framesSent++;

@@ -36,6 +36,10 @@ export class SendQueue {
     return this.#bytes;
   }
 
+  get first(): OutgoingEnvelope | undefined {
+    return this.#items[this.#head];
+  }
+
   /** Appends `item`. Returns the dropped items; this includes `item` if it exceeds the limit by itself. */
   push(item: OutgoingEnvelope): readonly OutgoingEnvelope[] {
     this.#items.push(item);

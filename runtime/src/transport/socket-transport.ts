@@ -78,6 +78,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     assert(this.#self === undefined && !this.#stopping, 'a transport starts once');
     this.#self = node;
     this.#sink = events;
+    this.#sink[OWNER]?.learn({ maxBytes: this.#maxBytes, isPage: (other) => this.#isPage(other) });
     await this.#provider.start?.(node, (socket) => this.#accept(socket), this);
     if (this.#stopping) return;
     for (const peer of this.settings.directory.kept) if (peer !== node) this.#peers.remember(peer).connect();
@@ -95,6 +96,16 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   #reaches(node: string): boolean {
     return this.connectionTo(node) !== undefined || this.settings.directory.knows(node);
+  }
+
+  #isPage(node: string): boolean {
+    if (this.settings.directory.takenAt(node) !== undefined) return false;
+    return this.#peers.get(node)?.isVisitor === true || (!this.#reaches(node) && this.#gateways.has(node));
+  }
+
+  get #maxBytes(): number {
+    const { maxFrameBytes, queue } = this.settings;
+    return Math.min(maxFrameBytes - BATCH_OVERHEAD, queue.maxBytes);
   }
 
   #sendTo(node: string, envelope: Envelope): void {
@@ -284,9 +295,8 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   }
 
   #encode(envelope: Envelope): Uint8Array | undefined {
-    const { maxFrameBytes, queue } = this.settings;
     try {
-      return encodeEnvelope(envelope, Math.min(maxFrameBytes - BATCH_OVERHEAD, queue.maxBytes));
+      return encodeEnvelope(envelope, this.#maxBytes);
     } catch (error) {
       if (!isSynodError(error)) throw error;
       const reason = error.code === 'FRAME_TOO_LARGE' ? 'too-large' : 'not-serialisable';
@@ -337,7 +347,9 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   #adopt(connection: Connection, node: string): void {
     this.handshaking.delete(connection);
-    this.#peers.remember(node).adopt(connection);
+    const peer = this.#peers.remember(node);
+    peer.isVisitor = this.isVisitor(connection);
+    peer.adopt(connection);
     this.changed();
   }
 

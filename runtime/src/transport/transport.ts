@@ -15,7 +15,8 @@ export interface TransportEvents {
 }
 
 /**
- * Carries envelopes between nodes, with all their fields: at most once, and in order for each pair of nodes.
+ * Carries envelopes between nodes, with all their fields: at most once, and in order for each pair of nodes,
+ * except that an envelope without the field `session` may overtake those that have it.
  * It reports lost envelopes through `drop`. The system's sessions send those again that must arrive.
  * Network failures never cause exceptions.
  */

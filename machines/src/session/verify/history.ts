@@ -7,6 +7,7 @@ import {
   sender,
 } from '@synod/protocol/internal/session';
 import { createMachine } from 'xstate';
+import { withMailbox } from './mailbox.ts';
 
 // The properties are about a whole run, which the charts do not remember. So the roles get a history variable. It
 // survives crashes, and no rule reads it.
@@ -60,9 +61,9 @@ function withHistory<TContext>(
 export const watchedSender = (protocol: Protocol = sender): Protocol =>
   withHistory<SenderContext>(protocol, 'takeTicket', (_, { change }) => [change?.ticket]);
 
-/** The receiver, with all its deliveries. */
+/** The receiver, with all its deliveries, and the part of its host that states the credits. */
 export const watchedReceiver = (protocol: Protocol = receiver): Protocol =>
-  withHistory<ReceiverContext>(protocol, 'deliver', ({ ticket }, { emit }): Delivered[] => {
+  withHistory<ReceiverContext>(withMailbox(protocol), 'deliver', ({ ticket }, { emit }): Delivered[] => {
     const { first = 1, last = 0 } = emit ?? {};
     return upTo(last - first + 1).map((nth) => ({ ticket, number: first + nth - 1 }));
   });

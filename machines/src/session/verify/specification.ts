@@ -1,9 +1,10 @@
-import { defineSpecification, forgetting, type Property, replacing, upTo } from '@synod/protocol';
+import { defineSpecification, forgetting, type NodeView, type Property, replacing, upTo } from '@synod/protocol';
 import { receiver, receiverRules, sender, senderRules } from '@synod/protocol/internal/session';
 import { ends, RECEIVER, SENDER, send } from './cluster.ts';
 import { watchedReceiver, watchedSender } from './history.ts';
 import { lesson } from './lesson.ts';
-import { hasConfirmed, isQuiet, properties } from './properties.ts';
+import { take } from './mailbox.ts';
+import { hasConfirmed, hasDueCredit, isSettled, properties } from './properties.ts';
 
 const TWO = { default: 2, min: 2, max: 2 };
 
@@ -12,11 +13,23 @@ const sends = (count: number) => upTo(count).map((nth) => ({ to: SENDER, event: 
 
 const delivery = (count: number): Property => ({
   name: 'Delivery',
-  about: 'While both ends live, each message is confirmed in the end.',
+  about: 'While both ends live, each message is confirmed in the end, however slow its actor is.',
   source: 'rule 4',
   kind: 'eventually',
   holds: (nodes) => hasConfirmed(nodes, count),
 });
+
+const creditReturns: Property = {
+  name: 'Credit Returns',
+  about: 'The sender gets the full credit back once the actor has taken its messages.',
+  source: 'rule 6',
+  kind: 'eventually',
+  holds: (nodes) => hasDueCredit(nodes) && hasConfirmed(nodes, 2),
+};
+
+/** Timers fire only on a quiet network, and the receiver's comes first. */
+const isTimerDue = (actor: string, nodes: readonly NodeView[], inFlight: readonly unknown[]) =>
+  inFlight.length === 0 && (actor === RECEIVER || !JSON.stringify(nodes[1]?.value).includes('owing'));
 
 /** The protocol's roles, properties, models and mutants, for the checker and the simulator. */
 export const specification = defineSpecification({
@@ -35,8 +48,7 @@ export const specification = defineSpecification({
         requests: sends(3),
         properties: [...properties, delivery(3)],
         faults: { drops: 2 },
-        timerMayFire: ({ actor }, nodes, { inFlight }) =>
-          inFlight.length === 0 && (actor === RECEIVER || !JSON.stringify(nodes[1]?.value).includes('owing')),
+        timerMayFire: ({ actor }, nodes, { inFlight }) => isTimerDue(actor, nodes, inFlight),
       }),
       expected: [{ nodes: 2, distinct: 4_739, depth: 25 }],
     },
@@ -53,20 +65,38 @@ export const specification = defineSpecification({
       }),
       expected: [{ nodes: 2, distinct: 37_831, depth: 19 }],
     },
+    {
+      name: 'credit',
+      about: 'Two messages for an actor that takes them late or never. The network reorders, and loses one.',
+      nodes: TWO,
+      configure: () => ({
+        members: ends({ timeoutMs: 60_000, window: 1, isSlow: true }, true),
+        requests: [...sends(2), ...upTo(2).map((nth) => ({ to: RECEIVER, event: { ...take, nth } }) as const)],
+        properties: [...properties, delivery(2), creditReturns],
+        faults: { drops: 1 },
+        timerMayFire: ({ actor }, nodes, { inFlight }) => isTimerDue(actor, nodes, inFlight),
+      }),
+      expected: [{ nodes: 2, distinct: 2_405, depth: 18 }],
+    },
   ],
   simulations: [
     {
       name: 'stream',
-      about: 'The sender sends ten messages a second, and the receiver sometimes lacks room.',
+      about: 'The sender sends ten messages a second, which the receiver takes in bursts. It sometimes lacks room.',
       nodes: TWO,
       configure: ({ seconds = 10 }) => ({
-        members: ends({ timeoutMs: 3_000, window: 8 }),
+        members: ends({ timeoutMs: 3_000, window: 8, isSlow: true }),
         requests: upTo(Math.floor(seconds)).flatMap((second) => [
           ...upTo(10).map((tenth) => ({ to: SENDER, event: send, atMs: second * 1_000 - 1_000 + tenth * 90 }) as const),
           { to: RECEIVER, event: { type: 'session.pause' }, atMs: second * 1_000 - 800 },
           { to: RECEIVER, event: { type: 'session.resume' }, atMs: second * 1_000 - 500 },
+          ...upTo(10).map((nth) => ({ to: RECEIVER, event: take, atMs: second * 1_000 - 50 + nth }) as const),
         ]),
-        progress: { about: 'each message is confirmed, or its session has ended', withinMs: 30_000, holds: isQuiet },
+        progress: {
+          about: 'each message is confirmed or its session has ended, and an empty mailbox has its credit',
+          withinMs: 30_000,
+          holds: (nodes) => isSettled(nodes) && hasDueCredit(nodes),
+        },
       }),
     },
   ],
@@ -138,6 +168,65 @@ export const specification = defineSpecification({
       mutate: () => watchedSender(replacing({ sendProbe: senderRules.act(() => ({})) })(sender)),
       violates: ['Delivery'],
       check: { model: 'losses' },
+    },
+    {
+      name: 'takes-old-credit',
+      mistake: 'The sender takes the credits of each Ack, also of one that a later Ack has overtaken.',
+      source: 'rule 6',
+      role: 'sender',
+      mutate: () => {
+        const takeCredits = senderRules.act('session.Ack', (_, { edition = 0, credits = {} }) => ({
+          change: { edition, credits },
+        }));
+        return watchedSender(replacing({ takeCredits })(sender));
+      },
+      violates: ['Covered Credit'],
+      check: { model: 'credit' },
+    },
+    {
+      name: 'confirms-before-counting',
+      mistake: 'The receiver confirms a message with the credits from before its delivery.',
+      source: 'rule 6',
+      role: 'receiver',
+      mutate: () => {
+        const deliver = receiverRules.act('session.Data', (before, { last }) => {
+          const { peer, ticket, received, window, edition, credits } = before;
+          if (last <= received) return {};
+          const ack = { type: 'session.Ack', ticket, received: last, limit: last + window, edition, credits } as const;
+          const emit = { type: 'deliver', first: received + 1, last } as const;
+          return { change: { received: last }, emit, send: { to: peer, message: ack } };
+        });
+        return watchedReceiver(replacing({ deliver })(receiver));
+      },
+      violates: ['Covered Credit'],
+      check: { model: 'credit' },
+    },
+    {
+      name: 'never-asks-for-credit',
+      mistake: 'Once all is confirmed, the sender waits for the Ack that returns its credit, which may get lost.',
+      source: 'rule 6',
+      role: 'sender',
+      mutate: () => {
+        const { guard } = senderRules;
+        const awaitsNothing = guard(({ acked, offered }) => acked === offered);
+        return watchedSender(replacing({ awaitsNothing, knowsOfLag: guard(() => false) })(sender));
+      },
+      violates: ['Credit Returns'],
+      check: { model: 'credit' },
+    },
+    {
+      name: 'stops-for-one-actor',
+      mistake: 'The receiver stops the whole session while one actor lags behind.',
+      source: 'rule 6',
+      role: 'receiver',
+      mutate: () => {
+        const noteCredits = receiverRules.act('session.credit', ({ edition }, { credits }) => ({
+          change: { credits, edition: edition + 1, isFull: Object.keys(credits).length > 0 },
+        }));
+        return watchedReceiver(replacing({ noteCredits })(receiver));
+      },
+      violates: ['Delivery', 'Credit Returns'],
+      check: { model: 'credit' },
     },
   ],
 });

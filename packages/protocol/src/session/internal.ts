@@ -1,6 +1,6 @@
 // The statecharts of a session. The runtime runs them, and `machines/src/session` verifies them.
 
-export type { ToReceiver, ToSender } from './messages.ts';
+export type { Credit, Credits, ToReceiver, ToSender } from './messages.ts';
 export {
   type ReceiverContext,
   type ReceiverInput,

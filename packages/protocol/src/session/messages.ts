@@ -1,8 +1,23 @@
+import type { Address } from '@synod/statechart/internal';
 import * as v from 'valibot';
+import { isAddress } from '../define/address.ts';
 
 // A session numbers its messages from 1. The charts handle only these numbers, and their host keeps the contents.
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+
+const address = v.custom<Address>(isAddress);
+
+/**
+ * The credit of a receiving actor (rule 6): how many `bytes` may follow the messages that are confirmed. It is negative
+ * if the actor has got too many. `awaits` names the actors for which it waits itself, directly or through others.
+ */
+const credit = v.object({ bytes: v.pipe(v.number(), v.safeInteger()), awaits: v.array(address) });
+
+export type Credit = v.InferOutput<typeof credit>;
+
+/** The actors that lag behind, by address. All others have the full credit. */
+export type Credits = { readonly [actor: Address]: Credit };
 
 /** Open: sender → receiver (rule 1). It asks for a session. `attempt` pairs the answer with this question. */
 export const open = v.object({ type: v.literal('session.Open'), attempt: count });
@@ -27,7 +42,7 @@ export const probe = v.object({ type: v.literal('session.Probe'), ticket: count,
 
 /**
  * Ack: receiver → sender (rule 3). It has delivered the messages up to `received`, and has room up to `limit`. With
- * `gapIn`, the next message of that round is lost.
+ * `gapIn`, the next message of that round is lost. `edition` counts the changes of the `credits` (rule 6).
  */
 export const ack = v.object({
   type: v.literal('session.Ack'),
@@ -35,6 +50,8 @@ export const ack = v.object({
   received: count,
   limit: count,
   gapIn: v.optional(count),
+  edition: v.optional(count),
+  credits: v.optional(v.record(address, credit) as v.GenericSchema<Credits>),
 });
 
 /** Close: sender → receiver (rule 5). It has ended the session. */

@@ -23,8 +23,12 @@ export interface ReceiverContext {
   readonly limit: number;
   /** The last round whose gap was reported without a Probe, or -1. */
   readonly reported: number;
-  /** Whether the host lacks room. The limit then stands still. */
+  /** Whether the host lacks room for any message. Invariant: the limit is then `received`. */
   readonly isFull: boolean;
+  /** Invariant: no Ack leaves before these count the messages up to `received`. */
+  readonly credits: messages.Credits;
+  /** Counts the changes of `credits`. */
+  readonly edition: number;
 }
 
 export interface ReceiverInput extends HostInput<Pick<ReceiverContext, 'issued'>> {
@@ -35,9 +39,15 @@ export interface ReceiverInput extends HostInput<Pick<ReceiverContext, 'issued'>
   readonly origin?: number;
 }
 
-/** The host's requests: it lacks room, it has room again, and to end the session. */
+/**
+ * The host's requests: it states the credits, it lacks room, it has room again, and to end the session. The host states
+ * the credits after each delivery, and when an actor has caught up.
+ */
 export type ReceiverRequest =
-  { readonly type: 'session.pause' } | { readonly type: 'session.resume' } | { readonly type: 'session.end' };
+  | { readonly type: 'session.credit'; readonly credits: messages.Credits }
+  | { readonly type: 'session.pause' }
+  | { readonly type: 'session.resume' }
+  | { readonly type: 'session.end' };
 
 /** Tells the host to deliver the messages `first` to `last`. */
 export interface SessionDelivery {
@@ -58,9 +68,11 @@ const { types, guard, act } = receiverRules;
 const TICKETED = ['session.Data', 'session.Probe', 'session.Close'] as const;
 
 function acknowledge(receiver: ReceiverContext, gapIn?: number) {
-  const { peer, ticket, received, window, isFull } = receiver;
-  const limit = isFull ? receiver.limit : received + window;
-  const message = { type: 'session.Ack', ticket, received, limit, ...(gapIn !== undefined && { gapIn }) } as const;
+  const { peer, ticket, received, window, isFull, edition, credits } = receiver;
+  const limit = isFull ? received : received + window;
+  // What is sent again while the host lacks room would be turned away again.
+  const gap = gapIn !== undefined && !isFull && { gapIn };
+  const message = { type: 'session.Ack', ticket, received, limit, ...gap, ...(edition > 0 && { edition, credits }) } as const;
   return { change: { acked: received, limit }, send: { to: peer, message } };
 }
 
@@ -73,7 +85,11 @@ const guards = {
   ),
   owesAck: guard(({ acked, received }) => acked < received),
   owesNoAck: guard(({ acked, received }) => acked === received),
-  owesAckNow: guard(({ acked, received, window }) => received - acked > window / 4),
+  owesAckNow: guard(
+    'session.credit',
+    ({ acked, received, window, credits }, next) =>
+      received - acked > window / 4 || Object.keys(credits).some((actor) => !(actor in next.credits)),
+  ),
 };
 
 const actions = {
@@ -82,8 +98,8 @@ const actions = {
     change: { issued: issued + 1 },
     reply: { type: 'session.Accept', attempt, ticket: issued + 1, limit: window },
   })),
-  begin: act(TICKETED, ({ window }, message) => ({
-    change: { ticket: message.ticket, received: 0, acked: 0, limit: window, reported: -1 },
+  begin: act(TICKETED, ({ window, isFull }, message) => ({
+    change: { ticket: message.ticket, received: 0, acked: 0, limit: isFull ? 0 : window, reported: -1 },
     raise: message,
   })),
   deliver: act('session.Data', ({ received, limit }, data) => {
@@ -110,7 +126,12 @@ const actions = {
   sendReset: act(({ peer, ticket, received }) => ({
     send: { to: peer, message: { type: 'session.Reset', ticket, received } },
   })),
-  pause: act(() => ({ change: { isFull: true } })),
+  noteCredits: act('session.credit', ({ credits, edition }, next) =>
+    Object.keys({ ...credits, ...next.credits }).length === 0
+      ? {}
+      : { change: { credits: next.credits, edition: edition + 1 } },
+  ),
+  pause: act(({ received }) => ({ change: { isFull: true, limit: received } })),
   resume: act(() => ({ change: { isFull: false } })),
 };
 
@@ -125,13 +146,15 @@ const machine = setup({ types, guards, actions }).createMachine({
   id: 'receiver',
   context: ({ input: { peer, window, origin = 0, recovered } }) => {
     const issued = recovered?.issued ?? origin;
-    return { peer, window, issued, ticket: issued, received: 0, acked: 0, limit: 0, reported: -1, isFull: false };
+    const room = { limit: 0, isFull: false, credits: {}, edition: 0 };
+    return { peer, window, issued, ticket: issued, received: 0, acked: 0, reported: -1, ...room };
   },
   on: {
     'session.Open': { actions: 'issueTicket' },
     'session.Data': [begin, { actions: 'refuse' }],
     'session.Probe': [begin, { actions: 'refuse' }],
     'session.Close': begin,
+    'session.credit': { actions: 'noteCredits' },
     'session.pause': { actions: 'pause' },
     'session.resume': { actions: 'resume' },
   },
@@ -146,6 +169,11 @@ const machine = setup({ types, guards, actions }).createMachine({
         ],
         'session.Probe': { guard: 'isOfSession', actions: 'answerProbe' },
         'session.Close': { guard: 'isOfSession', target: 'closed' },
+        'session.credit': {
+          guard: 'owesAckNow',
+          actions: ['noteCredits', 'sendAck'],
+          description: 'Much is unconfirmed, or an actor has caught up, so the sender may be waiting',
+        },
         'session.resume': { actions: ['resume', 'sendAck'] },
         'session.end': { target: 'closed', actions: 'sendReset' },
       },
@@ -153,10 +181,7 @@ const machine = setup({ types, guards, actions }).createMachine({
       states: {
         idle: { always: { guard: 'owesAck', target: 'owing' } },
         owing: {
-          always: [
-            { guard: 'owesNoAck', target: 'idle' },
-            { guard: 'owesAckNow', target: 'idle', actions: 'sendAck' },
-          ],
+          always: { guard: 'owesNoAck', target: 'idle' },
           after: { [ACK_MS]: { target: 'idle', actions: 'sendAck' } },
         },
       },

@@ -29,6 +29,10 @@ export interface SenderContext {
   readonly round: number;
   /** For how long the receiver has neither confirmed a message nor said that it lacks room. */
   readonly stalledMs: number;
+  /** The host lets the senders of an actor wait while more than its credit is unconfirmed. Empty while closed. */
+  readonly credits: messages.Credits;
+  /** The edition of `credits`. */
+  readonly edition: number;
 }
 
 export interface SenderInput extends HostInput<Pick<SenderContext, 'attempt'>> {
@@ -70,7 +74,8 @@ const pauseOf = ({ stalledMs }: SenderContext) => Math.min(Math.max(stalledMs, F
 const guards = {
   answersAttempt: guard('session.Accept', ({ attempt }, accept) => accept.attempt === attempt),
   isOfSession: guard(['session.Ack', 'session.Reset'], ({ ticket }, message) => message.ticket === ticket),
-  isAllConfirmed: guard(({ acked, offered }) => acked === offered),
+  awaitsNothing: guard(({ acked, offered, credits }) => acked === offered && Object.keys(credits).length === 0),
+  knowsOfLag: guard(({ credits }) => Object.keys(credits).length > 0),
   hasWaitedEnough: guard((sender) => sender.stalledMs + pauseOf(sender) >= sender.timeoutMs),
 };
 
@@ -95,10 +100,14 @@ const actions = {
         sent: Math.max(sender.sent, acked),
         limit: Math.max(sender.limit, limit),
         window: Math.min(sender.maxWindow, sender.window + Math.ceil((acked - sender.acked) / 4)),
-        stalledMs: acked > sender.acked || limit === acked ? 0 : sender.stalledMs,
+        stalledMs: acked > sender.acked || limit === acked || acked === sender.offered ? 0 : sender.stalledMs,
       },
     };
   }),
+  takeCredits: act('session.Ack', (sender, { edition = 0, credits = {} }) =>
+    edition > sender.edition ? { change: { edition, credits } } : {},
+  ),
+  forgetCredits: act(() => ({ change: { edition: 0, credits: {} } })),
   // Each round is repeated only once, however many Acks report its gap.
   goBack: act('session.Ack', ({ round, sent, acked }, { gapIn }) =>
     gapIn === round && sent > acked
@@ -136,6 +145,8 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(pauseOf) 
     maxWindow: window,
     round: 0,
     stalledMs: 0,
+    credits: {},
+    edition: 0,
   }),
   initial: 'closed',
   states: {
@@ -164,8 +175,9 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(pauseOf) 
       },
     },
     open: {
+      exit: 'forgetCredits',
       on: {
-        'session.Ack': { guard: 'isOfSession', actions: ['confirm', 'goBack', 'transmit'] },
+        'session.Ack': { guard: 'isOfSession', actions: ['confirm', 'takeCredits', 'goBack', 'transmit'] },
         'session.Reset': { guard: 'isOfSession', target: 'closed', actions: 'tellReset' },
         'session.probe': { actions: 'sendProbe' },
         'session.extend': { actions: 'extend' },
@@ -174,7 +186,7 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(pauseOf) 
       initial: 'waiting',
       states: {
         waiting: {
-          always: { guard: 'isAllConfirmed', target: 'idle' },
+          always: { guard: 'awaitsNothing', target: 'idle' },
           after: {
             pause: [
               { guard: 'hasWaitedEnough', target: '#sender.closed', actions: ['sendClose', 'tellTimedOut'] },
@@ -182,13 +194,16 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(pauseOf) 
                 target: 'waiting',
                 reenter: true,
                 actions: ['wait', 'sendProbe'],
-                description: 'Ask what has arrived. The messages may only be slow, so do not repeat them yet',
+                description: 'Ask what has arrived, and for credit. The messages may only be slow, so do not repeat them yet',
               },
             ],
           },
           on: { 'session.send': { actions: ['offer', 'transmit'] } },
         },
-        idle: { on: { 'session.send': { target: 'waiting', actions: ['offer', 'transmit'] } } },
+        idle: {
+          always: { guard: 'knowsOfLag', target: 'waiting' },
+          on: { 'session.send': { target: 'waiting', actions: ['offer', 'transmit'] } },
+        },
       },
     },
   },

@@ -51,6 +51,10 @@ export class SingletonQueue {
     return this.#messages.size === 0;
   }
 
+  get hasRoom(): boolean {
+    return this.#bytes < ROOM_BYTES;
+  }
+
   get isFull(): boolean {
     return this.#bytes >= FULL_MIB * MIB;
   }
@@ -83,9 +87,9 @@ export class SingletonQueue {
 
   /** Resolves once the queue has room for many further messages. */
   async room(): Promise<void> {
-    if (this.#bytes < ROOM_BYTES) return;
+    if (this.hasRoom) return;
     await new Promise<void>((resolve) => {
-      const check = () => this.#bytes < ROOM_BYTES && this.observers.delete(check) && resolve();
+      const check = () => this.hasRoom && this.observers.delete(check) && resolve();
       this.observers.add(check);
     });
   }

@@ -1,4 +1,4 @@
-import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, actorOf, address, type Message, nodeOf, SynodError, singletonAddress } from '@synod/protocol';
 import type { Clock, System, Timer } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/internal/wire';
@@ -58,24 +58,31 @@ export class SingletonRoute {
     return !this.#holder && this.#queue.isEmpty && !this.address$.observed;
   }
 
-  /** Sends from an actor of this node, whose step must not fail. */
+  /** Sends from an actor of this node, whose step must not fail. The actor pauses while the queue lacks room. */
   send(from: Address, message: Message): void {
     const { system, clock } = this.#parts;
-    const { host } = internalsOf(system);
+    const { host, cells } = internalsOf(system);
     const direct = this.#direct();
     if (direct) return host.send(from, direct, message);
     if (this.#closed) return this.#lose(message, 'its coordination has closed');
     if (this.#queue.isFull) return this.#lose(message, `${FULL_MIB} MiB of others are waiting`);
     const copy = copyMessage(from, message);
     this.#add({ copy, since: clock.now(), isRequest: false, send: (to) => host.send(from, to, copy.read()) });
+    if (this.#queue.hasRoom) return;
+    cells.get(actorOf(from))?.waitFor({
+      address: singletonAddress(this.#name),
+      awaited: () => (this.address$.value ? [this.address$.value] : []),
+      whenRoom: (callback) => void this.#queue.room().then(callback),
+    });
   }
 
-  /** Sends from the app. @throws SynodError `MESSAGE_INVALID`, `MAILBOX_FULL`. */
+  /** Sends from the app. @throws SynodError as `System.send`. */
   submit(message: Message): void {
     const { system } = this.#parts;
     const direct = typeof message?.type === 'string' ? this.#direct() : this.#own;
     if (direct) return system.send(direct, message);
     if (this.#queue.isFull) throw this.#fullError();
+    internalsOf(system).host.checkSend(singletonAddress(this.#name), message, undefined);
     this.send(address('system', system.node), message);
   }
 
@@ -118,8 +125,8 @@ export class SingletonRoute {
   /** Resolves when the app can send without an error for lack of room. */
   async room(): Promise<void> {
     await this.#queue.room();
-    const direct = this.#direct();
-    if (direct) await this.#parts.system.room(direct);
+    const to = this.#direct() ?? this.address$.value;
+    if (to) await this.#parts.system.room(to);
   }
 
   /** Must be called with the singleton's lease, whenever the lease table changes. */
