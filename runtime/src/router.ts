@@ -200,7 +200,8 @@ export class MessageRouter {
     const { cells, asks } = this.#parts;
     const local = this.#localActor(to);
     const cell = cells.get(local ?? actorOf(to));
-    if (local !== undefined && cell?.mailbox.refusesApp && !receipt && !asks.deliveryAt(from)) throw mailboxFullError(to);
+    if (local !== undefined && cell?.mailbox.refusesApp && !receipt && !asks.deliveryAt(from))
+      throw mailboxFullError(to);
     // Copy the event, because the app may reuse it. Messages to protocols are not copied, because spans track them by
     // identity.
     const isCopied = cell?.isProtocol === false && localPrototypeOf(message) === Object.prototype;

@@ -68,7 +68,9 @@ export const actorUnknownError = (actor: string): SynodError =>
 
 /** The error is not definite, because the request has reached its actor. */
 export const replyUnsentError = (why: string): SynodError =>
-  new SynodError('REPLY_UNSENT', `The request has arrived, but its reply could not be sent. ${why}`, { definite: false });
+  new SynodError('REPLY_UNSENT', `The request has arrived, but its reply could not be sent. ${why}`, {
+    definite: false,
+  });
 
 export const mailboxFullError = (to: Address): SynodError =>
   new SynodError(

@@ -30,9 +30,17 @@ export class MachineCell extends ProtocolCell {
     const wall = wallClockOf(host.clock);
     super(host, address, bareProtocol(engine.machine), options, {
       machine: engine.machine,
-      initial: (input) => asStepOfApp(host, withWallClock(wall, () => engine.initial(input))),
+      initial: (input) =>
+        asStepOfApp(
+          host,
+          withWallClock(wall, () => engine.initial(input)),
+        ),
       step: (snapshot, event, taken, asked) =>
-        asStepOfApp(host, withWallClock(wall, () => engine.step(snapshot, event, taken, asked)), senderOf(event)),
+        asStepOfApp(
+          host,
+          withWallClock(wall, () => engine.step(snapshot, event, taken, asked)),
+          senderOf(event),
+        ),
     });
   }
 

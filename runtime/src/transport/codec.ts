@@ -292,7 +292,10 @@ const schemas = new Map<unknown, v.GenericSchema<unknown, Frame>>([
   ],
   ['welcome', v.object({ kind: v.literal('welcome') })],
   ['renew', v.object({ kind: v.literal('renew') })],
-  ['part', v.object({ kind: v.literal('part'), bytes: v.custom<Uint8Array>(isBytes, 'no bytes'), isLast: v.boolean() })],
+  [
+    'part',
+    v.object({ kind: v.literal('part'), bytes: v.custom<Uint8Array>(isBytes, 'no bytes'), isLast: v.boolean() }),
+  ],
   ['ping', v.object({ kind: v.literal('ping'), text })],
   ['pong', v.object({ kind: v.literal('pong'), text })],
   ['batch', v.object({ kind: v.literal('batch'), envelopes: v.pipe(v.array(envelope), notEmpty()) })],

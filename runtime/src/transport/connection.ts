@@ -1,7 +1,15 @@
 import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
 import type { Timer } from '../clock.ts';
 import { closeCode, errorCodeOfClose } from './close-codes.ts';
-import { type DialFields, encodeHello, encodeRenew, encodeWelcome, type Frame, type Hello } from './codec.ts';
+import {
+  type DialFields,
+  encodeHello,
+  encodePing,
+  encodeRenew,
+  encodeWelcome,
+  type Frame,
+  type Hello,
+} from './codec.ts';
 import { DataWindow } from './data-window.ts';
 import { deliveryOf } from './delivery.ts';
 import {
@@ -92,7 +100,11 @@ export class Connection {
     this.#phase = dialled === undefined ? 'greeting' : 'connecting';
     this.#writer = new FrameWriter(socket, () => this.#unblock());
     this.#inFlight = new UnconfirmedFrames({ clock, limits: queue, ping: (text) => this.#writer.ping(text) });
-    this.#window = new DataWindow(clock, (text) => this.#writer.ping(text));
+    const opened = () => {
+      this.#sendParts();
+      events.writable(this);
+    };
+    this.#window = new DataWindow(clock, (text) => this.#writer.write(encodePing(text)), opened);
     this.#joiner = new FrameJoiner(options.settings.maxFrameBytes);
     this.#heartbeat = new Heartbeat({
       clock,
@@ -278,8 +290,9 @@ export class Connection {
     if (frame.kind === 'part') return this.#onFrame(this.#joiner.take(frame));
     if (frame.kind === 'pong') return this.#onPong(frame.text);
     if (frame.kind === 'renew') return this.#renewal.begin({ byPeer: true });
-    this.#writer.pingsByFrame = true;
-    this.#writer.pong(frame.text);
+    const answer = this.#window.answer(frame.text);
+    if (!answer) this.#writer.pingsByFrame = true;
+    this.#writer.pong(answer ?? frame.text);
   }
 
   #sendParts(): void {
@@ -303,10 +316,7 @@ export class Connection {
   #onPong(text: string): void {
     if (this.#phase !== 'open') return;
     this.#progress.pong(this.socket.bytesRead);
-    if (this.#window.pong(text)) {
-      this.#sendParts();
-      this.#events.writable(this);
-    }
+    this.#window.pong(text);
     // Any other pong shows that the peer is reading the data before the ping.
     if (!this.#inFlight.pong(text)) return this.settled ? undefined : this.#moved();
     this.#heartbeat.confirmed();
@@ -327,6 +337,7 @@ export class Connection {
     this.#phase = 'closed';
     this.#deadline?.cancel();
     this.#renewal.cancel();
+    this.#window.stop();
     this.#heartbeat.stop();
     const unconfirmed = [...this.#inFlight.clear(), ...(this.#cutter ? [this.#cutter.item] : [])];
     this.#cutter = undefined;

@@ -53,12 +53,15 @@ export class PeerQueue {
    * Takes the messages of a frame.
    * On a congested link, a request stays here, because it could not be withdrawn from the socket.
    */
-  take(maxBytes: number, { isCongested, dataBytes }: Pick<Connection, 'isCongested' | 'dataBytes'>): OutgoingEnvelope[] {
+  take(
+    maxBytes: number,
+    { isCongested, dataBytes }: Pick<Connection, 'isCongested' | 'dataBytes'>,
+  ): OutgoingEnvelope[] {
     this.dropWithdrawn();
     const stays = isCongested ? isRequest : undefined;
     if (this.#ahead.length > 0) return this.#ahead.take(maxBytes, stays);
     const frameBytes = this.#queue.first?.envelope.session ? Math.min(maxBytes, dataBytes) : maxBytes;
-    const waits = (item: OutgoingEnvelope) => (dataBytes === 0 && !!item.envelope.session) || !!stays?.(item);
+    const waits = (item: OutgoingEnvelope) => (dataBytes === 0 && !isUrgent(item)) || !!stays?.(item);
     const items = this.#queue.take(frameBytes, waits);
     if (items.length > 0 || !this.#mayHaveUrgent) return items;
     this.#mayHaveUrgent = false;
@@ -81,7 +84,8 @@ export class PeerQueue {
   }
 
   dropAll(reason: DropReason, detail: string): void {
-    for (const { envelope } of [...this.#ahead.clear(), ...this.#queue.clear()]) this.#parts.drop(reason, envelope, detail);
+    for (const { envelope } of [...this.#ahead.clear(), ...this.#queue.clear()])
+      this.#parts.drop(reason, envelope, detail);
   }
 }
 

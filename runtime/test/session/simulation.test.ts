@@ -1,18 +1,29 @@
 /** @module-tag core */
 /** @module-tag slow */
 
-import { nodeOf } from '@synod/protocol';
+import { nodeOf, sendToActor } from '@synod/protocol';
 import { SEED } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
-import { createMachine } from 'xstate';
-import { type Clock, createMemoryNetwork, createSystem, createVirtualClock, type System } from '../../src/index.ts';
+import { type AnyEventObject, assign, createMachine } from 'xstate';
+import {
+  type Clock,
+  createMemoryNetwork,
+  createMemoryStorage,
+  createSystem,
+  createVirtualClock,
+  type System,
+} from '../../src/index.ts';
 
 // Three nodes send numbered messages to each other, under cuts, pauses, restarts, losses, copies and reordering. The
 // oracle knows only what the apps have sent and taken, and which messages their traces report as lost.
+// Meanwhile a chart on each node floods the slow actor of the next one, which answers.
 // For a longer run: SESSION_RUNS=500 npm test -- session/simulation
 
 const RUNS = Number(process.env.SESSION_RUNS ?? 6);
 const NODES = ['a', 'b', 'c'];
+
+/** A flood is more than the buffer of a session holds. */
+const FLOOD = { count: 72, bytes: new Uint8Array(1_000_000) };
 
 interface Sent {
   /** The sender's process and the receiving node. */
@@ -48,6 +59,8 @@ async function run(seed: number, isHarsh: boolean) {
   const cutUntil = new Map<string, number>();
   const pausedUntil = new Map<string, number>();
   const noise = pick([0, 0.02, 0.1]);
+  /** For each node: how many parts its chart was asked for, and the numbers in the answers. */
+  const floods = new Map(NODES.map((node) => [node, { asked: 0, answered: [] as number[] }]));
   const faults = { cuts: 0, pauses: 0, restarts: 0 };
   let isHealed = false;
 
@@ -73,7 +86,10 @@ async function run(seed: number, isHarsh: boolean) {
 
   async function start(node: string) {
     const own: Clock = { ...clock, setTimer: (callback, delayMs) => at(node, delayMs, callback) };
-    const system = await createSystem({ node, clock: own, seed: 1, log: false, transport: network.transport() });
+    let diskMs = 0;
+    const commit = (done: () => void) => void (diskMs > 0 ? at(node, diskMs, done) : queueMicrotask(done));
+    const parts = { clock: own, storage: createMemoryStorage({ commit }), transport: network.transport() };
+    const system = await createSystem({ node, seed: 1, log: false, ...parts });
     const life = { system, isKilled: false };
     const byId = new Map<string, Sent>();
     system.trace$.subscribe((record) => {
@@ -86,7 +102,26 @@ async function run(seed: number, isHarsh: boolean) {
       taken.push(event.nth as number);
     };
     await system.spawn('app', createMachine({ on: { Item: { actions: take } } }));
+    await spawnFlooder(system);
+    diskMs = pick([1, 50, 400]);
     lives.set(node, life);
+  }
+
+  /** Its disk makes the actor slow. It sends parts to the next node, and answers those of the node before. */
+  async function spawnFlooder(system: System) {
+    const { node } = system;
+    const flood = floods.get(node) as NonNullable<ReturnType<typeof floods.get>>;
+    const neighbour = (step: number) => `flooder@${NODES[(NODES.indexOf(node) + step) % NODES.length]}` as const;
+    const pass = (step: number, type: string, bytes?: Uint8Array) =>
+      sendToActor(neighbour(step), ({ event }: { event: AnyEventObject }) => ({ type, n: event.n, bytes }));
+    const store = assign({ steps: ({ context }) => context.steps + 1 });
+    const on = {
+      Go: { actions: pass(1, 'Part', FLOOD.bytes) },
+      Part: { actions: [store, () => {}, pass(2, 'Answer')] },
+      Answer: { actions: ({ event }: { event: AnyEventObject }) => flood.answered.push(event.n) },
+    };
+    const machine = createMachine({ context: { steps: 0 }, on } as never);
+    await system.spawn('flooder', machine, { persist: true, mailbox: { capacity: pick([FLOOD.count, 10_000]) } });
   }
 
   for (const node of NODES) await start(node);
@@ -107,6 +142,9 @@ async function run(seed: number, isHarsh: boolean) {
       life.isKilled = true;
       await life.system.kill();
       await start(node);
+    } else if (dice > 0.98 && floods.get(node)?.asked === 0) {
+      const flood = floods.get(node) as { asked: number };
+      while (flood.asked < FLOOD.count) life.system.send(`flooder@${node}`, { type: 'Go', n: flood.asked++ });
     } else {
       for (let count = pick([1, 1, 3, 20]); count > 0; count--) {
         const nth = sent.push({ channel: `${node}${other}`, sender: life, takenBy: [], isReported: false }) - 1;
@@ -118,12 +156,14 @@ async function run(seed: number, isHarsh: boolean) {
   isHealed = true;
   await clock.advance(200_000);
   for (const { system } of lives.values()) await system.kill();
-  return { sent, taken, faults };
+  return { sent, taken, faults, floods: [...floods.values()] };
 }
 
 /** The faults of a run, as sentences. */
-function judge({ sent, taken }: Awaited<ReturnType<typeof run>>): string[] {
+function judge({ sent, taken, floods }: Awaited<ReturnType<typeof run>>): string[] {
   const faults: string[] = [];
+  for (const { answered } of floods)
+    if (answered.some((n, at) => n <= (answered[at - 1] ?? -1))) faults.push(`a flood is answered as ${answered}`);
   const last = new Map<string, number>();
   for (const nth of taken) {
     const { channel } = sent[nth] as Sent;
@@ -149,6 +189,7 @@ it.each(seeds)('loses no message while all nodes live, with seed %i', async (see
   expect(judge(result)).toEqual([]);
   expect(result.sent.filter(({ isReported }) => isReported)).toEqual([]);
   expect(result.taken.length).toBe(result.sent.length);
+  expect(result.floods.map(({ answered }) => answered.length)).toEqual(result.floods.map(({ asked }) => asked));
   expect(result.faults.cuts + result.faults.pauses).toBeGreaterThan(0);
 });
 

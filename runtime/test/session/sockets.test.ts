@@ -7,8 +7,14 @@ import type { AddressInfo } from 'node:net';
 import { swim } from '@synod/machines/swim';
 import { type Address, senderOf, sendToActor } from '@synod/protocol';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createMachine } from 'xstate';
-import { createSystem, createWebSocketTransport, type System, type SystemOptions } from '../../src/index.ts';
+import { assign, createMachine } from 'xstate';
+import {
+  createMemoryStorage,
+  createSystem,
+  createWebSocketTransport,
+  type System,
+  type SystemOptions,
+} from '../../src/index.ts';
 
 const cluster = 'jobs';
 const PATIENT = { timeout: 20_000 };
@@ -42,18 +48,19 @@ it('delivers a burst once and in order, although its connections break', async (
   expect(listener.stats().reconnects).toBeGreaterThan(0);
 });
 
-it('goes on behind a message that is too large, and through a small queue', async () => {
+it('refuses a message that is too large for a frame, and goes on through a small queue', async () => {
   const listener = createWebSocketTransport({ cluster });
   const taken = await collect(await start({ node: 'b', transport: listener }));
   const limits = { maxFrameBytes: 2_000, queue: { maxMessages: 50 } };
   const codes: string[] = [];
   const transport = createWebSocketTransport({ cluster, peers: { b: listener.url }, ...limits });
   const a = await start({ node: 'a', transport, log: ({ code }) => codes.push(code) });
-  a.send('app@b', { type: 'Item', n: 'x'.repeat(3_000) });
+  const tooLarge = expect.objectContaining({ code: 'FRAME_TOO_LARGE' });
+  expect(() => a.send('app@b', { type: 'Item', n: 'x'.repeat(3_000) })).toThrow(tooLarge);
   for (const n of range(300)) a.send('app@b', { type: 'Item', n });
   await a.shutdown();
   await vi.waitUntil(() => taken.length >= 300, PATIENT);
-  expect({ taken, codes }).toEqual({ taken: range(300), codes: ['FRAME_TOO_LARGE'] });
+  expect({ taken, codes }).toEqual({ taken: range(300), codes: [] });
 });
 
 /** The members `a` and `b`, and the means to connect the page `tab` to `a`. */
@@ -71,7 +78,8 @@ async function startMembers() {
   const b = await start({ node: 'b', cluster, transport: createWebSocketTransport({ cluster, trust }), membership });
   await b.cluster?.joined();
   const peers = { a: `ws://127.0.0.1:${(server.address() as AddressInfo).port}` };
-  const startPage = () => start({ node: 'tab', transport: createWebSocketTransport({ cluster, peers, token }) });
+  const startPage = (options = {}) =>
+    start({ node: 'tab', transport: createWebSocketTransport({ cluster, peers, token }), ...options });
   return { a, b, front, startPage };
 }
 
@@ -99,6 +107,24 @@ it('lets a member reach a page through the member that the page is connected to,
   tab.send('open@b', { type: 'Item', n: 1 });
   await vi.waitUntil(() => open.length > 0, PATIENT);
   expect(closed).toEqual([]);
+});
+
+it.each(['a', 'b'] as const)('pauses no actor of the member %s for a page that takes nothing', async (node) => {
+  const members = await startMembers();
+  let isStuck = false;
+  const storage = createMemoryStorage({ commit: (done) => void (isStuck || queueMicrotask(done)) });
+  const tab = await members.startPage({ storage });
+  const stuck = createMachine({ on: { Item: { actions: [assign({ isTaken: true }), () => {}] } } });
+  await tab.spawn('app', stuck, { persist: true });
+  isStuck = true;
+  const gateway = await collect(members.a, 'gateway');
+  tab.send('gateway@a', { type: 'Item' });
+  await vi.waitUntil(() => gateway.length > 0, PATIENT);
+  let steps = 0;
+  const actions = [() => steps++, sendToActor('app@tab', { type: 'Item', bytes: new Uint8Array(1_000_000) })];
+  const feed = await members[node].spawn('feed', createMachine({ on: { Go: { actions } } }));
+  for (const _ of range(30)) feed.send({ type: 'Go' });
+  await vi.waitUntil(() => steps === 30, PATIENT);
 });
 
 /** Spawns an actor that sends a numbered `Item` every 5 ms. Returns the numbers so far. */

@@ -55,6 +55,18 @@ describe(`a node of ${LAST_RELEASE.version}, on WebSockets,`, NEEDS_LAST_BUILD, 
       expect(from.transport.releaseOf?.(to.node)).toBe(to.node === 'old' ? LAST_RELEASE.version : VERSION);
     }
   });
+
+  it.for(['old', 'new'])('exchanges a burst of large messages that the %s node begins', async (first) => {
+    const old = await start(await loadOld(), 'old');
+    const current = await start(TODAY, 'new', { old: old.transport.url });
+    const [from, to] = first === 'old' ? [old, current] : [current, old];
+    await current.system.ask('echo@old', { type: 'Ask' }, { timeoutMs: 60_000 });
+    const value = 'x'.repeat(1_000_000);
+    const ask = () => from.system.ask(`echo@${to.node}`, { type: 'Ask', value }, { timeoutMs: 60_000 });
+    const answers = await Promise.all(Array.from({ length: 30 }, ask));
+    expect(answers.filter((answer) => 'value' in answer && answer.value === value)).toHaveLength(30);
+    expect(current.transport.stats().reconnects).toBe(0);
+  });
 });
 
 describe(`a node of ${REFUSED_RELEASE.version}, on WebSockets,`, NEEDS_REFUSED_RELEASE, () => {

@@ -1,6 +1,8 @@
 /** @module-tag slow */
 
-import { senderOf, sendToActor } from '@synod/protocol';
+import { chandyLamport } from '@synod/machines/chandy-lamport';
+import { swim } from '@synod/machines/swim';
+import { defineProtocol, senderOf, sendToActor } from '@synod/protocol';
 import { runScenario, SLOW_LINKS } from '@synod/test-support/simulation/scenario';
 import type { NodeOptions, SimulatedWorld } from '@synod/test-support/simulation/world';
 import { upTo } from '@synod/test-support/transport/support';
@@ -96,6 +98,78 @@ describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
       ]);
       await a.system.ask('sink@b', { type: 'Last' }, { timeoutMs: 20_000 });
       expect(b.seen).toEqual(['Hello', 'Put', 'Last']);
+    }));
+});
+
+describe('behind the data of a session, at 1 Mbit/s', () => {
+  const NEAR = { megabits: 1, roundTripMs: 2 };
+
+  async function pair(world: SimulatedWorld, options: NodeOptions = {}) {
+    const wire = { peers: (peer: string) => world.network.hostNameOf(peer) };
+    const a = await world.start('a', { wire, ...options });
+    const b = await world.start('b', { wire, ...options });
+    return { a: a.system, b: b.system, seen: await sink(b.system) };
+  }
+
+  /** A protocol that sends a `Beat` with the time outside the session, for each `Go`. */
+  const heart = (world: SimulatedWorld, to: `${string}@b`) => {
+    const actions = sendToActor(to, () => ({ type: 'Beat', sentAt: world.time.now() }));
+    const machine = createMachine({ on: { Go: { actions } } });
+    return defineProtocol({ name: 'heart', channels: 'lossy', machine, messages: {} });
+  };
+
+  it.each([
+    [1, 2_000_000],
+    [40, 50_000],
+    [5_000, 300],
+  ])("a heartbeat is within Raft's election timeout, with %i messages of %i bytes", (count, bytes) =>
+    runScenario(NEAR, async (world) => {
+      const { a, b, seen } = await pair(world);
+      const delays: number[] = [];
+      const ear = createMachine({
+        on: { Beat: { actions: ({ event }) => delays.push(world.time.now() - event.sentAt) } },
+      });
+      await b.spawn('ear', ear);
+      const beating = await a.spawn('heart', heart(world, 'ear@b'));
+      await a.ask('sink@b', { type: 'Hello' });
+      for (const _ of upTo(count)) a.send('sink@b', put(bytes));
+      for (const _ of upTo(300)) {
+        beating.send({ type: 'Go' });
+        await world.sleep(50);
+      }
+      await world.sleep(10_000);
+      expect([seen.length, delays.length]).toEqual([count + 1, 300]);
+      expect(Math.max(...delays)).toBeLessThan(150);
+    }),
+  );
+
+  it('no member is suspected, while large messages cross in both directions', () =>
+    runScenario(SLOW_LINKS, async (world) => {
+      const seeds = [{ node: 'a', url: world.network.hostNameOf('a') }];
+      const start = (node: string) => world.start(node, { cluster: 'shop', membership: swim({ seeds }) });
+      const [{ system: a }, { system: b }] = [await start('a'), await start('b')];
+      await b.cluster?.joined();
+      const seen = [await sink(a), await sink(b)];
+      await world.sleep(3_000);
+      const events: string[] = [];
+      for (const { cluster } of [a, b]) cluster?.events$.subscribe(({ type }) => events.push(type));
+      a.send('sink@b', put(4_000_000));
+      b.send('sink@a', put(4_000_000));
+      await world.sleep(45_000);
+      expect({ seen, events }).toEqual({ seen: [['Put'], ['Put']], events: [] });
+    }));
+
+  it('a message that a snapshot may record does not overtake its marker', () =>
+    runScenario(NEAR, async (world) => {
+      const { a, seen } = await pair(world, { snapshots: chandyLamport({ nodes: ['a', 'b'] }) });
+      const beating = await a.spawn('heart', heart(world, 'sink@b'));
+      await a.ask('sink@b', { type: 'Hello' });
+      a.send('sink@b', put(200_000));
+      const snapshot = a.snapshot();
+      await world.sleep(500);
+      beating.send({ type: 'Go' });
+      await snapshot;
+      expect(seen).toEqual(['Hello', 'Put', 'Beat']);
     }));
 });
 

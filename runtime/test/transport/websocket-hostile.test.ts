@@ -17,7 +17,7 @@ import {
   upTo,
 } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
-import { decodeFrame, encodeHello, encodeWelcome, WIRE_VERSION } from '../../src/transport/codec.ts';
+import { decodeFrame, encodeHello, encodePart, encodeWelcome, WIRE_VERSION } from '../../src/transport/codec.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
 
 /** Starts a node with a well-behaved peer, which the hostile ones must not affect. */
@@ -54,6 +54,14 @@ describe('an invalid frame closes only the connection of its sender', () => {
     ['a frame of another version', 'FRAME_VERSION', 4021, rawFrame({ kind: 'batch', envelopes: [good] }, 9)],
     ['a frame of an unknown kind', 'FRAME_UNKNOWN', 4022, rawFrame({ kind: 'shutdown' })],
     ['a frame that is too large', 'FRAME_TOO_LARGE', 1009, new Uint8Array(10_001)],
+    ['a short part before the last', 'FRAME_MALFORMED', 4020, encodePart(new Uint8Array(10), false)],
+    ['a part that is no batch', 'FRAME_MALFORMED', 4020, encodePart(encodeWelcome(), true)],
+    [
+      'a forged message in a part',
+      'FRAME_FORGED',
+      4025,
+      encodePart(batchFrame(envelope('n3', 'n1', { type: 'M' })), true),
+    ],
     ['a message from another node', 'FRAME_FORGED', 4025, batchFrame(envelope('n3', 'n1', { type: 'M' }))],
     ['a message to another node', 'FRAME_FORGED', 4025, batchFrame(envelope('n2', 'n3', { type: 'M' }))],
     [
@@ -73,6 +81,15 @@ describe('an invalid frame closes only the connection of its sender', () => {
       { reason: 'invalid-frame', id: undefined, detail: expect.stringMatching(new RegExp(`^${code}: .*n2`)) },
     ]);
     expect(node.noted(code)).toHaveLength(1);
+    await expectUnharmed(node, honest);
+  });
+
+  it('parts that add up to more than a frame', async () => {
+    const { node, honest } = await nodeWithHonestPeer();
+    const { socket, closed } = await rawPeer(node.transport.url, 'n2');
+    for (let count = 0; count < 3; count++) socket.send(encodePart(new Uint8Array(4_000), false));
+    await closed;
+    expect(node.noted('FRAME_TOO_LARGE')).toHaveLength(1);
     await expectUnharmed(node, honest);
   });
 

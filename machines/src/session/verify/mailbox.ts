@@ -47,7 +47,9 @@ export function withMailbox(protocol: Protocol): Protocol {
     const waiting = mailbox.isSlow ? mailbox.waiting + effects.emit.last - effects.emit.first + 1 : 0;
     return { ...effects, change: { ...effects.change, waiting }, raise: stated(waiting) } as never;
   });
-  const takeOne = act(({ waiting }) => (waiting > 0 ? { change: { waiting: waiting - 1 }, raise: stated(waiting - 1) } : {}));
+  const takeOne = act(({ waiting }) =>
+    waiting > 0 ? { change: { waiting: waiting - 1 }, raise: stated(waiting - 1) } : {},
+  );
   const context = (given: { input: Partial<Mailbox> }) => ({
     ...config.context(given),
     isSlow: given.input.isSlow === true,

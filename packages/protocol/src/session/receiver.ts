@@ -72,7 +72,14 @@ function acknowledge(receiver: ReceiverContext, gapIn?: number) {
   const limit = isFull ? received : received + window;
   // What is sent again while the host lacks room would be turned away again.
   const gap = gapIn !== undefined && !isFull && { gapIn };
-  const message = { type: 'session.Ack', ticket, received, limit, ...gap, ...(edition > 0 && { edition, credits }) } as const;
+  const message = {
+    type: 'session.Ack',
+    ticket,
+    received,
+    limit,
+    ...gap,
+    ...(edition > 0 && { edition, credits }),
+  } as const;
   return { change: { acked: received, limit }, send: { to: peer, message } };
 }
 

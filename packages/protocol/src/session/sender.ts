@@ -194,7 +194,8 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(pauseOf) 
                 target: 'waiting',
                 reenter: true,
                 actions: ['wait', 'sendProbe'],
-                description: 'Ask what has arrived, and for credit. The messages may only be slow, so do not repeat them yet',
+                description:
+                  'Ask what has arrived, and for credit. The messages may only be slow, so do not repeat them yet',
               },
             ],
           },

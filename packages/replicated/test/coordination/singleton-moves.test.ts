@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { singletonAddress } from '@synod/protocol';
+import { sendToActor, singletonAddress } from '@synod/protocol';
 import {
   createMemoryNetwork,
   createSystem,
@@ -134,6 +134,25 @@ it('keeps at most 64 MiB of messages, and logs those that have waited for a minu
   await clock.advance(1_100);
   expect(lossesOf(log).at(-1)).toMatchObject({ code: 'MESSAGE_UNDELIVERED', count: 10 });
   expect(hasRoom).toBe(true);
+});
+
+it('pauses a chart that sends more than its queue holds', async () => {
+  const { clock, log, taken, others } = await start(1);
+  const { system } = others[0] ?? expect.fail('no other node');
+  const note = sendToActor(singletonAddress('one'), { type: 'Note', text: '', bytes: new Uint8Array(1_000_000) });
+  const source = await system.spawn('source', createMachine({ on: { Go: { actions: note } } }));
+  for (let count = 0; count < 80; count++) source.send({ type: 'Go' });
+  await clock.advance(2_000);
+  expect([taken.length, lossesOf(log)]).toEqual([80, []]);
+});
+
+it('refuses at the call a message that cannot be sent', async () => {
+  const { others } = await start(1);
+  const { system, handle } = others[0] ?? expect.fail('no other node');
+  const message = { type: 'Note', text: new URL('https://shop.example/') };
+  const error = expect.objectContaining({ code: 'NOT_SERIALISABLE' });
+  expect(() => handle.send(message)).toThrow(error);
+  expect(() => system.send(singletonAddress('one'), message)).toThrow(error);
 });
 
 describe('while the lease of a dead node lasts', () => {
