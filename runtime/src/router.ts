@@ -68,6 +68,7 @@ export class MessageRouter {
   readonly #parts: RouterParts;
   /** The actor names of recent local addresses, so that an address is not split and hashed for each message. */
   readonly #names = new Map<Address, string>();
+  #lastRemote: Address | undefined;
   /** The backlogs of the session whose message is being delivered. A publication may enter several mailboxes. */
   #backlogs: Backlogs | undefined;
   readonly #allows: ReturnType<typeof readRules> | undefined;
@@ -265,8 +266,13 @@ export class MessageRouter {
 
   /** The name of the actor at an address of this node; undefined for another node. */
   #localActor(to: Address): string | undefined {
+    if (to === this.#lastRemote) return undefined;
     const known = this.#names.get(to);
-    if (known !== undefined || nodeOf(to) !== this.#parts.node) return known;
+    if (known !== undefined) return known;
+    if (nodeOf(to) !== this.#parts.node) {
+      this.#lastRemote = to;
+      return undefined;
+    }
     const actor = actorOf(to);
     if (this.#names.size >= MAX_CACHED_NAMES) this.#names.clear();
     if (!isAskName(actor)) this.#names.set(to, actor);

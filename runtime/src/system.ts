@@ -143,7 +143,8 @@ export interface System {
   /**
    * Sends a message from the app. An undeliverable message is logged.
    * TypeScript checks the message against the machine of an `AddressOf`, or in `send<Reserve>(…)` against that type.
-   * @throws SynodError `MAILBOX_FULL` if the app's messages fill the mailbox of an actor of this node.
+   * @throws SynodError `MAILBOX_FULL` if the app's messages fill the mailbox of an actor of this node;
+   * `NOT_SERIALISABLE` or `FRAME_TOO_LARGE` if a message for another node cannot be encoded, or is too large.
    */
   send<TMessage extends Message = AnyMessage, TTo extends Address = Address>(
     to: TTo,

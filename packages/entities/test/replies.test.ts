@@ -22,6 +22,9 @@ const order: AnyStateMachine = setup({
       actions: assign({ replies: ({ context, event }) => [...context.replies, `${event.n} ${senderOf(event)}`] }),
     },
     Ping: { actions: sendToActor(({ event }) => senderOf(event), { type: 'Pong' }) },
+    Link: {
+      actions: sendToActor(({ event }) => senderOf(event), { type: 'Url', url: new URL('https://shop.example') }),
+    },
     Pay: { guard: 'isEnough', actions: sendToActor(({ event }) => senderOf(event), { type: 'Paid' }) },
   },
   states: { waiting: { after: { [HOUR]: 'asking' } }, asking: { entry: sendToActor('stock@shop', { type: 'Ask' }) } },
@@ -53,6 +56,7 @@ describe.each(['in memory', 'unloaded', 'at another owner'])('an ask of an entit
     [{ type: 'Pay', cents: 5 }, 'EVENT_NOT_TAKEN', 'the guard isEnough'],
     [{ type: 'Ship' }, 'EVENT_NOT_TAKEN', '"asking"'],
     [{ type: 'Pay', cents: '500' }, 'EVENT_REFUSED', 'cents'],
+    [{ type: 'Link' }, 'EVENT_REFUSED', 'Cannot send'],
   ])('fails at once for %o', async (event, code, text) => {
     const { t, shop, orders, asker } = await site();
     if (where === 'in memory') await t.settle(orders.get('17').send({ type: 'Reply', n: 1 }));

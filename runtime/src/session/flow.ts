@@ -24,7 +24,7 @@ export interface PacedActor {
 export type Origin = PacedActor | 'app' | undefined;
 
 interface FlowSession {
-  readonly credits: Credits;
+  readonly credits: Credits | undefined;
   readonly unconfirmedBytes: number;
   /** Called after each step of the session. */
   readonly observers: Set<() => void>;
@@ -73,13 +73,13 @@ export class Flow {
 
   #hasRoom(to: Address): boolean {
     const { unconfirmedBytes, credits } = this.#session;
-    return unconfirmedBytes < Math.min(CREDIT_BYTES, credits[to]?.bytes ?? CREDIT_BYTES);
+    return unconfirmedBytes < Math.min(CREDIT_BYTES, credits?.[to]?.bytes ?? CREDIT_BYTES);
   }
 
   #mustWait(actor: PacedActor, to: Address): boolean {
     if (this.#hasRoom(to) || this.#isPage()) return false;
     if (!this.#awaited(to).includes(actor.address)) return true;
-    const { unconfirmedBytes, credits } = this.#session;
+    const { unconfirmedBytes, credits = {} } = this.#session;
     // A session that has stopped confirms nothing, so the actor goes on until it has room, or the session ends.
     if (Object.values(credits).some(stopsSession)) return false;
     return unconfirmedBytes >= CREDIT_BYTES || actor.credit > (credits[to]?.bytes ?? 0);
@@ -87,7 +87,7 @@ export class Flow {
 
   /** The actors that must take messages before `to` has room. If there are none, it is enough to wait for Acks. */
   #awaited(to: Address): Address[] {
-    return Object.entries(this.#session.credits).flatMap(([actor, credit]) =>
+    return Object.entries(this.#session.credits ?? {}).flatMap(([actor, credit]) =>
       stopsSession(credit) || (actor === to && credit.bytes <= 0) ? [actor as Address, ...credit.awaits] : [],
     );
   }

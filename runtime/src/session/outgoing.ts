@@ -77,8 +77,10 @@ export class OutgoingSession {
     return this.#chart.state === 'open';
   }
 
-  get credits(): Credits {
-    return this.#isStopped ? {} : this.#chart.context.credits;
+  /** Undefined if no actor has lagged, which saves each message a lookup. */
+  get credits(): Credits | undefined {
+    const { edition, credits } = this.#chart.context;
+    return edition === 0 || this.#isStopped ? undefined : credits;
   }
 
   get unconfirmedBytes(): number {
@@ -147,7 +149,7 @@ export class OutgoingSession {
     this.#chart.take({ type: 'session.probe' });
   }
 
-  /** Must be called when a message of the receiver is delivered. On a slow link, its Acks wait behind such messages. */
+  /** Must be called when a message of the receiver is delivered. The Acks of 0.9 wait behind such messages. */
   extend(): void {
     if (this.#chart.context.stalledMs > PATIENT_MS) this.#chart.take({ type: 'session.extend' });
   }

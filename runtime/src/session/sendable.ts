@@ -1,7 +1,6 @@
 import { type Address, isSynodError, type Message, type SynodError } from '@synod/protocol';
 import type { VectorTimestamp } from '@synod/protocol/internal/define';
-import { isPlainData } from '@synod/protocol/internal/host';
-import { sizeOf } from '../message-size.ts';
+import { maxEncodedSize } from '../message-size.ts';
 import { encodeEnvelope } from '../transport/codec.ts';
 
 /** The bytes that are kept free for the fields that an envelope gets later, such as its sender and its stamp. */
@@ -18,7 +17,7 @@ export function whyUnsendable(
   maxBytes: number,
 ): SynodError | undefined {
   // Most messages are far below the limit, and are not worth a second encoding.
-  if (isPlainData(message) && 3 * sizeOf(message) + ENVELOPE_BYTES < maxBytes) return undefined;
+  if (maxEncodedSize(message) + ENVELOPE_BYTES < maxBytes) return undefined;
   try {
     encodeEnvelope({ id: '', from: to, to, message, clock: tracer.clock }, maxBytes - RESERVE_BYTES);
     return undefined;

@@ -214,6 +214,8 @@ export class Connection {
       this.#cutter = new FrameCutter(first, this.#options.settings.maxFrameBytes);
       return this.#sendParts();
     }
+    // The window's ping then leaves in the same system call.
+    if (this.#window.isMarkDue(dataBytes)) this.socket.gather?.();
     this.#writer.batch(items);
     this.#inFlight.add(items);
     this.#window.add(dataBytes);

@@ -65,11 +65,16 @@ export class DataWindow {
     return Math.ceil(this.#size / 4);
   }
 
+  /** Whether a ping will follow these bytes. */
+  isMarkDue(bytes: number): boolean {
+    return this.#sent + bytes - this.#marked >= this.quarter;
+  }
+
   /** Counts bytes that have been written. */
   add(bytes: number): void {
     this.#sent += bytes;
     const sent = this.#sent;
-    if (sent - this.#marked < this.quarter) return;
+    if (!this.isMarkDue(0)) return;
     const at = this.#clock.now();
     this.#dueAt = Math.max(this.#dueAt, at) + (this.#tripMs * (sent - this.#marked)) / this.#size;
     if (this.#dueAt - at > SLACK_MS)

@@ -38,8 +38,8 @@ async function start() {
     const machine = createMachine({ context: { steps: 0 }, on: Object.fromEntries(entries) });
     return wait(system.spawn(name, machine, { persist: true, mailbox }));
   };
-  const [a, b, c] = [await startNode('a'), await startNode('b'), await startNode('c')];
-  return { a, b, c, clock, codes, disks, wait, spawnSlow };
+  const nodes = { a: await startNode('a'), b: await startNode('b'), c: await startNode('c') };
+  return { ...nodes, clock, codes, disks, wait, spawnSlow };
 }
 
 type Args = { event: AnyEventObject };
@@ -177,7 +177,8 @@ describe('actors that wait for each other', () => {
     ['through an actor of the same node', 'archive@b', 'relay@a'],
   ] as const)('%s lose nothing, and the slow one gets little at a time', async (_, first, back) => {
     const { a, b, c, clock, codes, spawnSlow } = await start();
-    const [taken, answered]: [number[], number[]] = [[], []];
+    const taken: number[] = [];
+    const answered: number[] = [];
     let lead = 0;
     const measure = () => (lead = Math.max(lead, answered.length - taken.length));
     await b.spawn('archive', on({ Get: [noteIn(answered), measure, pass(back, 'Page', large)] }), { mailbox });

@@ -147,7 +147,8 @@ describe('behind the data of a session, at 1 Mbit/s', () => {
     runScenario(SLOW_LINKS, async (world) => {
       const seeds = [{ node: 'a', url: world.network.hostNameOf('a') }];
       const start = (node: string) => world.start(node, { cluster: 'shop', membership: swim({ seeds }) });
-      const [{ system: a }, { system: b }] = [await start('a'), await start('b')];
+      const { system: a } = await start('a');
+      const { system: b } = await start('b');
       await b.cluster?.joined();
       const seen = [await sink(a), await sink(b)];
       await world.sleep(3_000);

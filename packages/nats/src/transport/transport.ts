@@ -21,8 +21,8 @@ const OPTIONS = `${SOCKET_OPTIONS} idleMs maxPeers servers token user password n
 /**
  * Creates a transport through a NATS server. Its start fails with `NATS_OPTIONS`, `NATS_UNREACHABLE`, `NATS_TLS`,
  * `NATS_REFUSED`, `NATS_PERMISSION` or `NODE_TAKEN`. After the start, it reconnects to the server for as long as it
- * takes. Messages arrive at most once, and in order for each pair of nodes. The server cuts off a node for which more
- * than its `max_pending` waits; the node then reconnects.
+ * takes. Messages arrive at most once, and in the order that `Transport` describes. The server cuts off a node for
+ * which more than its `max_pending` waits; the node then reconnects.
  * @throws SynodError `CLUSTER_INVALID` or `NATS_OPTIONS`.
  */
 export const createNatsTransport = (options: NatsTransportOptions): NatsTransport => {

@@ -29,7 +29,7 @@ export interface WaitingMessage {
   send(to: Address): void;
 }
 
-/** Copies a message, because its sender may change it. One that cannot be encoded is reported when it is sent. */
+/** Copies a message, because its sender may change it. A request that cannot be encoded fails when it is sent. */
 export function copyMessage(from: Address, message: Message): MessageCopy {
   try {
     const encoded = encodeEnvelope({ id: '', from, to: from, message, clock: {} });

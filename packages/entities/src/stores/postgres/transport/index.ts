@@ -24,7 +24,7 @@ export interface PostgresTransportOptions {
 /**
  * Creates a transport through a table in PostgreSQL. Nodes reach each other by name; they need no address and no open
  * port. Its start fails with `POSTGRES_FAILED`, `POSTGRES_INVALID` or `NODE_TAKEN`. After the start, it reconnects for
- * as long as it takes. Messages arrive at most once, and in order for each pair of nodes.
+ * as long as it takes. Messages arrive at most once, and in the order that `Transport` describes.
  * @throws SynodError `CLUSTER_INVALID` or `POSTGRES_INVALID`.
  */
 export function createPostgresTransport(options: PostgresTransportOptions): Transport {

@@ -48,22 +48,11 @@ export function requests(deployment: Deployment): Workload {
       const [from, to] = random.shuffle(nodes) as [string, string];
       const ms = (SERVICE_MS * plan.periodMs) / 1_000;
       await deployment.succeeds(ms, 'nodes reach each other', [from], (each) => ask(each, to, 5_000));
-      // A large message delays the probes behind it, which a split-brain strategy may take for a partition.
-      if (plan.splitBrain || random.chance(0.7)) return;
+      if (random.chance(0.7)) return;
       const [bytes, replyBytes] = random.shuffle([1_500_000, random.pick([0, 500_000])]) as [number, number];
       const timeoutMs = 5_000 + TRANSFER_FACTOR * deployment.transferMs(bytes + replyBytes, [from, to]);
       const reply = ask(deployment.running.get(from) as Incarnation, to, ms + timeoutMs, [bytes, replyBytes]);
-      // The delayed probes can also outlast a short suspicion, and a declared death ends the session.
-      let isDeclaredDead = false;
-      const watching = [from, to].map((node) =>
-        (deployment.running.get(node) as Incarnation).system.cluster?.events$.subscribe((event) => {
-          isDeclaredDead ||= event.type === 'died' && [from, to].includes(event.member.node);
-        }),
-      );
-      const failure = await reply.then(() => undefined, String);
-      for (const each of watching) each?.unsubscribe();
-      if (isDeclaredDead && plan.swim.suspicionMinMs !== undefined) world.count('death behind a large message');
-      else world.check('a large message arrives', failure);
+      world.check('a large message arrives', await reply.then(() => undefined, String));
     },
   };
 }
