@@ -83,7 +83,7 @@ export class MessageRouter {
       new Sessions({
         ...parts,
         transport,
-        deliver: (envelope, backlogs) => this.#receive(envelope, backlogs),
+        deliver: (envelope, backlogs, follows) => this.#receive(envelope, backlogs, follows),
         lose: (reason, envelope, detail) => this.#lost(reason, envelope, detail),
         warn: (code, text) => reporter.warn(code, text),
       });
@@ -216,7 +216,7 @@ export class MessageRouter {
   }
 
   /** Handles a message from another node. The transport has verified `from`, but the message is untrusted. */
-  #receive(envelope: Envelope, backlogs?: Backlogs): void {
+  #receive(envelope: Envelope, backlogs?: Backlogs, follows = false): void {
     const { tracer, control, asks, reporter, cells, resumed } = this.#parts;
     const { id, from, to, message } = envelope;
     const refusal =
@@ -227,7 +227,7 @@ export class MessageRouter {
       reporter.refused(refusal.code, refusal.message);
       return this.#refuse(envelope, 'forbidden', refusal, refusal.message);
     }
-    tracer.receive(envelope.clock, from);
+    tracer.receive(envelope.clock, from, follows);
     this.#backlogs = backlogs;
     const actor = actorOf(to);
     if (actor === SYSTEM_ACTOR && actorOf(from) === SYSTEM_ACTOR) {

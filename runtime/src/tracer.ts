@@ -91,10 +91,10 @@ export class Tracer {
 
   /**
    * Merges a received message's vector clock into this node's, and counts the receive event.
-   * With `from`, the clock may be pruned.
+   * With `from`, the clock may be pruned. That reads the time, so a message that `follows` another in one run skips it.
    */
-  receive(stamp: VectorClock, from?: Address): void {
-    const pruned = from && this.pruner.prune(this.#vector, this.#time.now());
+  receive(stamp: VectorClock, from?: Address, follows = false): void {
+    const pruned = from && !follows && this.pruner.prune(this.#vector, this.#time.now());
     if (pruned) {
       this.#vector = pruned;
       this.#isPruned = true;

@@ -12,8 +12,11 @@ import { ChartRunner } from './chart-runner.ts';
 import { SKIP } from './envelopes.ts';
 import { type Link, randomOrigin, type SenderFacts, WINDOW } from './link.ts';
 
-/** Delivers a message of a session, and charges it to `backlogs` for each mailbox that it enters. */
-export type Deliver = (envelope: Envelope, backlogs: Backlogs) => void;
+/**
+ * Delivers a message of a session, and charges it to `backlogs` for each mailbox that it enters. `follows`: it is not
+ * the first of its run.
+ */
+export type Deliver = (envelope: Envelope, backlogs: Backlogs, follows: boolean) => void;
 
 type Stamp = NonNullable<Envelope['session']>;
 
@@ -117,7 +120,7 @@ export class IncomingSession {
     const offset = run[0]?.session?.[2] ?? 0;
     for (let number = first; number <= last; number++) {
       const envelope = run[number - offset] as Envelope;
-      if (envelope.message.type !== SKIP) this.#deliver(envelope, this.#backlogs);
+      if (envelope.message.type !== SKIP) this.#deliver(envelope, this.#backlogs, number > first);
     }
     this.#stateCredits();
   }

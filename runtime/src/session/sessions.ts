@@ -233,9 +233,9 @@ export class Sessions {
       lastRun: () => peer.run,
     };
     const outgoing = new OutgoingSession(link);
-    const take: Deliver = (envelope, backlogs) => {
-      outgoing.extend();
-      deliver(envelope, backlogs);
+    const take: Deliver = (envelope, backlogs, follows) => {
+      if (!follows) outgoing.extend();
+      deliver(envelope, backlogs, follows);
     };
     const peer: PeerSessions = {
       outgoing,
