@@ -44,7 +44,7 @@ export class Flow {
     this.#isPage = isPage;
   }
 
-  /** Resolves when the app may send to `to`. Each call keeps a place for one message, because many may wait together. */
+  /** Resolves when the app may send. Each call keeps a place for one message, because many may wait together. */
   async room(to: Address): Promise<void> {
     if (!this.#hasRoom(to)) await new Promise<void>((resolve) => this.#when(() => this.#hasRoom(to), resolve));
     this.#promised++;

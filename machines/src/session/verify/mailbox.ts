@@ -33,31 +33,31 @@ const stated = (waiting: number) => ({
   credits: waiting > 0 ? { [ACTOR]: { bytes: FULL_CREDIT - waiting, awaits: [] } } : {},
 });
 
+const holding = (waiting: number) => ({ change: { waiting }, raise: stated(waiting) });
+
 interface Deliver {
   rule(context: unknown, event: unknown): { change?: Partial<ReceiverContext>; emit?: SessionDelivery };
 }
 
-/** Adds the mailbox to a receiver, and states the credits whenever a message enters or leaves it. */
+/** Adds the mailbox to a receiver. Its rule `deliver` then moves messages in and out, and states the credits. */
 export function withMailbox(protocol: Protocol): Protocol {
   const { config, implementations } = protocol.machine;
   const { rule } = implementations.actions.deliver as unknown as Deliver;
   const deliver = act((mailbox, event) => {
+    if (event.type === take.type) return (mailbox.waiting > 0 ? holding(mailbox.waiting - 1) : {}) as never;
     const effects = rule(mailbox, event);
     if (!effects.emit) return effects as never;
     const waiting = mailbox.isSlow ? mailbox.waiting + effects.emit.last - effects.emit.first + 1 : 0;
     return { ...effects, change: { ...effects.change, waiting }, raise: stated(waiting) } as never;
   });
-  const takeOne = act(({ waiting }) =>
-    waiting > 0 ? { change: { waiting: waiting - 1 }, raise: stated(waiting - 1) } : {},
-  );
   const context = (given: { input: Partial<Mailbox> }) => ({
     ...config.context(given),
     isSlow: given.input.isSlow === true,
     waiting: 0,
   });
   const machine = createMachine(
-    { ...config, context, on: { ...config.on, take: { actions: 'takeOne' } } } as never,
-    { ...implementations, actions: { ...implementations.actions, deliver, takeOne } } as never,
+    { ...config, context, on: { ...config.on, take: { actions: 'deliver' } } } as never,
+    { ...implementations, actions: { ...implementations.actions, deliver } } as never,
   );
   return defineProtocol({ ...protocol, machine } as never);
 }
