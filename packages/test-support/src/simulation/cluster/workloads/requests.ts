@@ -29,9 +29,12 @@ export function requests(deployment: Deployment): Workload {
   const responder = createResponder(ledger);
 
   function ask({ system, process }: Incarnation, to: string, timeoutMs: number, [bytes, replyBytes] = [0, 0]) {
+    // Outside a session, a message leaves in one frame. It would delay the probes of a membership.
+    const isLossy = bytes > 0 && !system.cluster && random.chance(0.5);
+    const options = { timeoutMs, ...(isLossy && { isLossy }) };
     const id = ledger.open();
     const message = { type: 'Request', id, text: 'x'.repeat(bytes), replyBytes };
-    const reply = system.ask(address('responder', to), message, { timeoutMs });
+    const reply = system.ask(address('responder', to), message, options);
     world.background(() => reply.catch((error) => process.isDead || ledger.failed(id, error, true)));
     return reply;
   }
