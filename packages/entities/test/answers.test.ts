@@ -97,9 +97,10 @@ it('an undo that lands late does not erase a step that was acknowledged meanwhil
   });
   const queue = (await test.open('a', ticketMachine().provide({ actions: { audit } }))).get('q');
   await test.settle(queue.create());
-  expect((await test.settle(queue.send({ type: 'TAKE' }))).context.ticket).toBe(1);
+  await expect(test.settle(queue.send({ type: 'TAKE' }))).rejects.toMatchObject({ code: 'EVENT_REFUSED' });
+  const { ticket } = (await test.settle(queue.send({ type: 'TAKE' }))).context;
   await test.clock.advance(1_000);
-  expect((await test.settle(queue.getSnapshot()))?.context.ticket).toBe(1);
+  expect([ticket, (await test.settle(queue.getSnapshot()))?.context.ticket]).toEqual([1, 1]);
 });
 
 it('a creation that lands late does not follow a read that found nothing', async () => {
