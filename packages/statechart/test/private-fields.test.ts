@@ -149,7 +149,7 @@ const FIELDS: readonly PrivateField[] = [
     need: "running XState's own actions and logic in a tree",
     check: () => {
       const tree = new TreeSystem({} as never, {} as never);
-      const { _clock, _register, _snapshot, start, ...system } = started().actor.system;
+      const { _clock, _register, _snapshot, start, ...system } = Object(started().actor.system);
       expect(system).toHaveProperty(name);
       expect(Object.keys(system).filter((key) => !(key in tree))).toEqual([]);
     },

@@ -140,7 +140,11 @@ it("an actor has the members of XState's actors, also as loose functions", () =>
     const { send } = parent;
     parent.select(({ context }) => context.n).subscribe((n) => heard.push(n));
     parent.on('*', ({ type }) => heard.push(type));
-    heard.push(get('probe') === self, JSON.stringify(self), parent.getPersistedSnapshot().children.probe.systemId);
+    heard.push(
+      get('probe') === self,
+      JSON.stringify(self),
+      Object(parent.getPersistedSnapshot()).children.probe.systemId,
+    );
     send({ type: 'ADD' });
     sendBack({ type: 'TELL' });
   });

@@ -126,10 +126,10 @@ export class PureSystem extends TreeSystem {
     this.driver = this.scheduler.driver = driver;
   }
 
-  [FOLLOW_NEXT_TIMER](started: ComputedDeadline, context: unknown): void {
+  readonly [FOLLOW_NEXT_TIMER] = (started: ComputedDeadline, context: unknown): void => {
     if (this.driver !== NO_STEP && isNamedIn(Object(started.self).logic, started))
       this.scheduler.waiting = watchDeadline(started, context);
-  }
+  };
 
   override inspect(): Subscription {
     return NO_SUBSCRIPTION;
