@@ -17,7 +17,7 @@ import { ChartRunner } from './chart-runner.ts';
 import { IN_TURN, isPublication, SKIP } from './envelopes.ts';
 import { Flow, type Origin } from './flow.ts';
 import { type Link, randomOrigin, type SenderFacts, WINDOW } from './link.ts';
-import { type BufferedMessage, SendBuffer } from './send-buffer.ts';
+import { BufferedMessage, SendBuffer } from './send-buffer.ts';
 
 const MIB = 1024 * 1024;
 
@@ -110,7 +110,7 @@ export class OutgoingSession {
     // A transport of the app may read the message, and the app may have reused it by then.
     envelope.message = { ...envelope.message };
     if (!this.#isDue) this.#turnAt = link.clock.now();
-    const message = { envelope, bytes: envelope[ENCODED], sentAt: this.#turnAt, isExcused, isGivenUp: false };
+    const message = new BufferedMessage(envelope, envelope[ENCODED], this.#turnAt, isExcused);
     this.#buffer.push(message);
     deliveryOf(envelope)?.held({ withdrawn: () => this.#giveUp(message, 'unreachable', WITHDRAWN) });
     if (isBarrier) {

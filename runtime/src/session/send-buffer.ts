@@ -1,8 +1,11 @@
 import type { Envelope } from '@synod/protocol';
 import { OVERHEAD_BYTES } from './link.ts';
 
-/** A message that its receiver has not confirmed. */
-export interface BufferedMessage {
+/**
+ * A message that its receiver has not confirmed.
+ * A class, because after a burst V8 allocates a literal in the old generation, where it keeps its envelope alive.
+ */
+export class BufferedMessage {
   readonly envelope: Envelope;
   /** The envelope as it was when the app sent it. */
   readonly bytes: Uint8Array;
@@ -10,7 +13,14 @@ export interface BufferedMessage {
   /** Whether it does not count toward the limit of the buffer, because its sender waits. */
   readonly isExcused: boolean;
   /** Whether its loss has been reported. Only its number is still sent. */
-  isGivenUp: boolean;
+  isGivenUp = false;
+
+  constructor(envelope: Envelope, bytes: Uint8Array, sentAt: number, isExcused: boolean) {
+    this.envelope = envelope;
+    this.bytes = bytes;
+    this.sentAt = sentAt;
+    this.isExcused = isExcused;
+  }
 }
 
 const sizeOf = ({ bytes }: BufferedMessage): number => bytes.length + OVERHEAD_BYTES;
