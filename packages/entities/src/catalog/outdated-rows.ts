@@ -9,7 +9,10 @@ import { areSame, type Columns } from './state-map.ts';
 /** A further pass begins this many ms before the last one, because clocks differ, and a write takes time. */
 const OVERLAP_MS = 30_000;
 
-/** A served list relies on a pass for this multiple of its duration, but for no longer than the limit in ms. */
+/**
+ * The search for outdated rows is slow, so a served list reuses its result. After a search of one second, the result
+ * counts for 20 seconds. It never counts for more than a minute.
+ */
 const REST_FACTOR = 20;
 const MAX_REST_MS = 60_000;
 

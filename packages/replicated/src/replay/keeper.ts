@@ -49,9 +49,9 @@ export class PastKeeper<State, Command, Answer> {
   #isClosed = false;
   #final: FinalSnapshot | undefined;
   #repairs: Repairs | undefined;
-  /** The index of the last entry whose hash the state has lacked. */
+  /** The index of the last entry whose hash differed from that of this replica's state. */
   #differedAt = 0;
-  /** The term in which the state has lacked a hash, unless it has had a later one. */
+  /** Raft's term at that entry. Undefined once the hash of a later entry has matched. */
   #differedInTerm: number | undefined;
   /** The index of the last snapshot that has replaced the state. */
   #installedAt = 0;

@@ -1,3 +1,9 @@
+// A stored context must equal what a restart would load, although an `assign` may change its objects in place.
+//
+// So the keeper knows every object of the contexts, and what each held. After `assign({ items: DEFAULT_ITEMS })`, it puts
+// a copy in place of the app's constant. After `context.items.push(item)`, it finds the list changed at the end of the
+// step: the step must then be stored, and an undo gives the list its earlier items.
+
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { SynodError } from '../base/errors.ts';
 import { isPlainObject } from '../base/realms.ts';
@@ -36,7 +42,7 @@ export class ContextKeeper implements OwnContexts {
   #objects: OwnObjects | undefined;
   /** Stands in for `#objects` in a short-lived machine, until a step needs those. */
   #image: ContextImage | undefined;
-  /** Whether the contexts consist of own objects before these are known, as after a restore. */
+  /** Set after a restore. Nothing else has the decoded objects, so they need no copies when `#objects` is built. */
   #isOwn: boolean;
   /** Whether no function of a step has run since the last search for changes. */
   #isChecked: boolean;

@@ -26,7 +26,11 @@ import { type DeferredEffect, isSnapshotEvent, StepTransaction } from './transac
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
 
-/** Drives a machine and its children in steps that a host can store before their effects run, or undo. */
+/**
+ * Drives a machine and its children in steps that a host can store before their effects run, or undo.
+ * An event between two machines is delivered within its step, and one for a callback becomes an effect of the step.
+ * An event that arrives between steps, such as the output of a promise, goes to the host, which takes a step for it.
+ */
 export class HostedActor implements TreeDriver, ActorTree, Container, ActionListener {
   readonly root: TreeActor;
   readonly scheduler: UndoableScheduler;

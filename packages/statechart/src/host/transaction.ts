@@ -1,3 +1,9 @@
+// A step changes its actors at once, but holds back their effects. It also logs how to take each change back.
+//
+// Take `PAY`, which assigns a field, sets a timer, and has the action `sendMail`. The transaction then has the actor's
+// earlier snapshot, a function that removes the timer, and `sendMail` among its `effects`. The host stores the step and
+// runs the effects as a further transaction. If `sendMail` throws, the host undoes both.
+
 import type { AnyMachineSnapshot, AnyTransitionDefinition, EventObject, Snapshot } from 'xstate';
 import { unusedMessageError, watchMessages } from '../authoring/returned-action.ts';
 import type { TreeActor } from '../tree/actor.ts';

@@ -1,3 +1,8 @@
+// The tools search many futures of one state, so their steps must leave that state as it is.
+//
+// `step(state, { kind: 'done', path: 'charge', output })` returns a new state in which the promise `charge` has ended,
+// and lists the transitions and actions that this has caused. The same `state` can then take `{ kind: 'fail' }` too.
+
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { enterStep, leaveStep } from '../ambient/within.ts';
 import { assert } from '../base/assert.ts';

@@ -1,3 +1,9 @@
+// A restore has three phases: it decodes a record, fits it to the current machine, and creates the actors.
+//
+// Take an order of version 1 in `waiting`, where version 2 has renamed that state and given it an `after`. The fit
+// moves the stored value to the new name, and notes the missing timer in a plan. Once the actor exists, the plan adds
+// that timer, because its delay may read the context. No effect runs before `start`.
+
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { withWallClock } from '../ambient/wall-clock.ts';
 import { describeError } from '../base/errors.ts';
