@@ -1,5 +1,5 @@
 import type { Draws } from '@synod/protocol/internal/trace';
-import { replaceClock, replaceProperty } from '@synod/statechart/internal';
+import { observeSteps, replaceClock, replaceProperty } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 
 /** Receives the random draws and clock readings of running code. */
@@ -144,6 +144,6 @@ export function wrapSteps(
     const isStart = name === 'getInitialSnapshot';
     const value = (...args: unknown[]) =>
       around(Object(args[isStart ? 0 : 2]).self, () => Reflect.apply(own, machine, args), isStart, args);
-    return Reflect.defineProperty(machine, name, { value, writable: true, configurable: true });
+    return observeSteps(machine, name, value);
   });
 }

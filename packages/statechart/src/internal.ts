@@ -10,6 +10,7 @@ export {
 } from './actors/actor-hooks.ts';
 export { IdleActionWatch } from './actors/idle-actions.ts';
 export { effectOf, type RunningTimer, takenTransitionsOf, timersOf, transitionsOf } from './actors/inspection.ts';
+export { observeSteps } from './actors/own-steps.ts';
 export { adaptToCreateActor } from './actors/plain-actor.ts';
 export * from './actors/player.ts';
 export * from './actors/player-steps.ts';

@@ -143,13 +143,13 @@ const FIELDS: readonly PrivateField[] = [
       expect(heard).toEqual([{ type: 'RING' }]);
     },
   },
-  ...['_bookId', '_logger', '_relay', '_sendInspectionEvent', '_set', '_unregister'].map((name) => ({
+  ...['_bookId', '_clock', '_logger', '_relay', '_sendInspectionEvent', '_set', '_unregister'].map((name) => ({
     name,
     of: 'an actor system',
     need: "running XState's own actions and logic in a tree",
     check: () => {
       const tree = new TreeSystem({} as never, {} as never);
-      const { _clock, _register, _snapshot, start, ...system } = Object(started().actor.system);
+      const { _register, _snapshot, start, ...system } = Object(started().actor.system);
       expect(system).toHaveProperty(name);
       expect(Object.keys(system).filter((key) => !(key in tree))).toEqual([]);
     },

@@ -9,6 +9,7 @@ import {
   fromCallback,
   fromPromise,
   raise,
+  StateMachine,
   sendParent,
   setup,
 } from 'xstate';
@@ -81,6 +82,36 @@ describe('what only the tools want stays out of a host', () => {
   });
 });
 
+it('a step uses the implementations that the machine has at that time', () => {
+  const real = vi.fn();
+  const mock = vi.fn();
+  const machine = setup({ actions: { mail: real }, guards: { may: () => true } }).createMachine({
+    on: { GO: { guard: 'may', actions: 'mail' } },
+  });
+  const actor = start(machine);
+  const go = () => actor.runEffects(actor.send({ type: 'GO' }));
+  go();
+  machine.implementations.actions.mail = mock;
+  go();
+  machine.implementations.guards.may = () => false;
+  go();
+  expect([real.mock.calls.length, mock.mock.calls.length]).toEqual([1, 1]);
+});
+
+it('an inspector of a machine does not change what a host refuses', () => {
+  const machine = createMachine({ on: { ASK: { guard: (async () => false) as never } } });
+  new GuardRecorder(machine, createActor(machine), { fail: expect.unreachable }).stop();
+  expect(String(start(machine).send({ type: 'ASK' }).failure?.error)).toContain('returns a promise');
+});
+
+it('self.stop() does not end a stored machine', () => {
+  const actions = [({ self }: { self: { stop(): void } }) => self.stop()];
+  const actor = start(createMachine({ context: {}, on: { STOP: { actions }, SET: { actions: assign({ n: 1 }) } } }));
+  actor.runEffects(actor.send({ type: 'STOP' }));
+  actor.send({ type: 'SET' });
+  expect([actor.snapshot.status, actor.snapshot.context]).toEqual(['active', { n: 1 }]);
+});
+
 it('a mistake in a state that is never entered does no harm, as under XState', () => {
   const machine = createMachine({
     initial: 'a',
@@ -110,6 +141,20 @@ describe("the app's own logic around a machine", () => {
     expect(actor.send({ type: 'OK' }, ['child']).failure).toBeUndefined();
     expect(String(actor.send({ type: 'ASK' }, ['child']).failure?.error)).toContain('returns a promise');
     expect([types, machine.transition]).toEqual([['OK', 'ASK'], own]);
+  });
+
+  it.each(['replaced', 'overridden'])('is called if the function of the machine is %s', (how) => {
+    const config = { initial: 'open', states: { open: { on: { REFUND: 'refunded' } }, refunded: {} } };
+    const types: string[] = [];
+    const block = (snapshot: never, { type }: { type: string }) => types.push(type) && snapshot;
+    class Audited extends (StateMachine as new (config: object) => object) {}
+    Object.assign(Audited.prototype, { transition: block });
+    const machine = (how === 'replaced' ? createMachine(config) : new Audited(config)) as AnyStateMachine;
+    start(machine);
+    if (how === 'replaced') machine.transition = block as never;
+    const actor = start(machine);
+    actor.send({ type: 'REFUND' });
+    expect([actor.snapshot.value, types]).toEqual(['open', ['REFUND']]);
   });
 
   it("has its children's effects held back and undone, even if XState creates those children", () => {
@@ -145,6 +190,7 @@ it("an actor has the members of XState's actors, also as loose functions", () =>
       JSON.stringify(self),
       Object(parent.getPersistedSnapshot()).children.probe.systemId,
     );
+    heard.push(typeof parent.clock.setTimeout);
     send({ type: 'ADD' });
     sendBack({ type: 'TELL' });
   });
@@ -160,5 +206,5 @@ it("an actor has the members of XState's actors, also as loose functions", () =>
   const expected = heard.splice(0);
   start(machine);
   expect(heard).toEqual(expected);
-  expect(heard).toHaveLength(5);
+  expect(heard).toHaveLength(6);
 });

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { Cell } from '../cell.ts';
+import type { Mailbox } from '../mailbox.ts';
 
 /** A receiver that has no room for further messages. */
 export interface Obstacle {
@@ -10,11 +10,19 @@ export interface Obstacle {
   whenRoom(callback: () => void): void;
 }
 
+/** The part of a cell that takes part in a pause. */
+interface Party {
+  readonly address: Address;
+  readonly mailbox: Mailbox;
+  awaits(): readonly Address[];
+  waitFor(obstacle: Obstacle): void;
+}
+
 /**
  * Pauses `sender` until the mailbox of a local actor has room, which it also has once that has ended or is parked.
  * An actor for which the receiver itself waits goes on, because neither would ever go on otherwise.
  */
-export function waitForMailbox(sender: Cell, receiver: Cell): void {
+export function waitForMailbox(sender: Party, receiver: Party): void {
   const awaited = () => [receiver.address, ...receiver.awaits()];
   if (awaited().includes(sender.address)) return;
   sender.waitFor({ address: receiver.address, awaited, whenRoom: (callback) => receiver.mailbox.whenRoom(callback) });

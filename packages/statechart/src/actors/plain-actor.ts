@@ -9,8 +9,6 @@ type Supply = (simulated: number | undefined) => object;
 
 const adapted = new WeakSet<AnyStateMachine>();
 
-export const isAdapted = (machine: AnyStateMachine): boolean => adapted.has(machine);
-
 /** The events of timers. Their time is that of their firing, even if a rule has copied an earlier one into them. */
 const timerEvents = new WeakSet<object>();
 

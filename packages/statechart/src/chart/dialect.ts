@@ -16,9 +16,13 @@ export interface Dialect {
 
 export type MachineClass = new (config: object, implementations?: object) => AnyStateMachine;
 
-/** The class of a machine. Its machines follow the same rules, even if the app has several copies of XState. */
-export const machineClassOf = (machine: AnyStateMachine): MachineClass =>
-  machine.root.machine.constructor as MachineClass;
+/** XState's class of a machine. Its machines follow the same rules, even if the app has several copies of XState. */
+export function machineClassOf(machine: AnyStateMachine): MachineClass {
+  let Machine = machine.root.machine.constructor;
+  // The probes must not reach a subclass of the app.
+  while (Object.getPrototypeOf(Machine).prototype?.transition) Machine = Object.getPrototypeOf(Machine);
+  return Machine as MachineClass;
+}
 
 const dialects = new WeakMap<MachineClass, Dialect>();
 

@@ -1,5 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
-import { isAdapted } from '../actors/plain-actor.ts';
+import { isXStatesStep, observeSteps } from '../actors/own-steps.ts';
+import { replaceProperty } from '../base/replace-property.ts';
 import { guardName, type TransitionRef, transitionRefs } from '../chart/chart.ts';
 import type { GuardExplainer } from './guards.ts';
 import { builtInGuard, type ConditionResult, evaluateLiveGuard, guardTypeOf } from './live-guard.ts';
@@ -30,7 +31,7 @@ const hooked = new WeakMap<AnyStateMachine, GuardHooks>();
 /** Reports the guards of an actor's next steps. Returns a function that ends the reports. */
 export function listenToGuards(machine: AnyStateMachine, actor: object, listener: StepListener): () => void {
   // The compiled steps of a tree's actor report their guards themselves.
-  if ('guardListeners' in actor && !isAdapted(machine)) {
+  if ('guardListeners' in actor && isXStatesStep(machine.root.machine, 'transition')) {
     const own = new Set(actor.guardListeners as Set<StepListener> | undefined).add(listener);
     Object.assign(actor, { guardListeners: own });
     return () => (actor.guardListeners as Set<StepListener>).delete(listener);
@@ -59,14 +60,14 @@ class GuardHooks {
   constructor(machine: AnyStateMachine) {
     this.#visit(machine.root, transitionRefs(machine));
     const { transition, getTransitionData } = machine;
-    const replace = <K extends keyof AnyStateMachine>(name: K, value: AnyStateMachine[K]) =>
-      Reflect.defineProperty(machine, name, { value, writable: true, configurable: true });
-    replace('transition', (snapshot, event, scope) =>
-      this.#step(snapshot, scope?.self, () => transition.call(machine, snapshot, event, scope)),
-    );
-    replace('getTransitionData', (snapshot, event) =>
-      this.#select(snapshot, () => getTransitionData.call(machine, snapshot, event)),
-    );
+    const observed: Pick<AnyStateMachine, 'transition' | 'getTransitionData'> = {
+      transition: (snapshot, event, scope) =>
+        this.#step(snapshot, scope?.self, () => transition.call(machine, snapshot, event, scope)),
+      getTransitionData: (snapshot, event) =>
+        this.#select(snapshot, () => getTransitionData.call(machine, snapshot, event)),
+    };
+    observeSteps(machine, 'transition', observed.transition);
+    replaceProperty(machine, 'getTransitionData', observed.getTransitionData);
   }
 
   #visit(node: AnyStateNode, refOf: (definition: object) => TransitionRef): void {

@@ -10,8 +10,10 @@ import {
 import { catchRejection } from '../authoring/returned-promise.ts';
 import { isSynodError } from '../base/errors.ts';
 import { isPromise } from '../base/realms.ts';
-import type { CalledAction, TreeActor } from '../tree/actor.ts';
+import type { TreeActor } from '../tree/actor.ts';
+import type { CalledAction } from '../tree/driver.ts';
 import type { ActionCopies } from './action-copies.ts';
+import type { ActorHost } from './actor-host.ts';
 import type { Container } from './contained-logic.ts';
 
 export interface ActionListener extends Pick<Container, 'onStrayError' | 'onLateChange'> {
@@ -83,4 +85,10 @@ export function asOfNow(actor: TreeActor, action: () => void, { data }: ActionCo
       if (actor.shownSnapshot === shown) actor.shownSnapshot = undefined;
     }
   };
+}
+
+/** An app stops an actor to free it, and goes on from its stored snapshot later. So that must not end a stored one. */
+export function warnOfStop({ logic, _snapshot }: TreeActor, host: Pick<ActorHost, 'warn'>): void {
+  const text = `The machine "${Object(logic).id}" is stored, so self.stop() has no effect; to end it, enter a final state.`;
+  if (_snapshot.status === 'active') host.warn?.('STOP_IGNORED', text, { once: true });
 }

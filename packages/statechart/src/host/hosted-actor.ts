@@ -7,8 +7,9 @@ import { SynodError } from '../base/errors.ts';
 import { refuseXState6 } from '../chart/supported.ts';
 import { MAX_HOSTED_STEPS } from '../step/step.ts';
 import { setDueTime } from '../time/due-time.ts';
-import { type ActorSteps, asRef, type CalledAction, RUNNING, STOP, STOPPED, TreeActor } from '../tree/actor.ts';
+import { asRef, RUNNING, STOP, STOPPED, TreeActor } from '../tree/actor.ts';
 import { descendantAt, hasEffects, isMachineSnapshot } from '../tree/actors.ts';
+import type { ActorSteps, CalledAction } from '../tree/driver.ts';
 import { stepsOf } from '../tree/steps.ts';
 import { type ActorDelivery, restartLogic, type TreeDriver, TreeSystem } from '../tree/system.ts';
 import { thrownObjects } from '../values/salvage.ts';
@@ -17,7 +18,7 @@ import type { ActorHost } from './actor-host.ts';
 import { eventForChild } from './child-schemas.ts';
 import { type Container, containedLogic, isHostedPromise, type PromiseStart } from './contained-logic.ts';
 import { ContextKeeper } from './context-keeper.ts';
-import { type ActionListener, asOfNow, placeAction, runAtOnce } from './custom-actions.ts';
+import { type ActionListener, asOfNow, placeAction, runAtOnce, warnOfStop } from './custom-actions.ts';
 import type { ActorTree } from './save.ts';
 import { type HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { connectSuccessor, type Forward, type Successor } from './successor.ts';
@@ -265,6 +266,7 @@ export class HostedActor implements TreeDriver, ActorTree, Container, ActionList
 
   onStop(actor: TreeActor): void {
     const step = this.#step;
+    if (this.keeper && !actor._parent && !this.isMuted) return warnOfStop(actor, this.#host);
     if (!step && !this.isMuted) return this.#request(undefined, STOP, () => this.onStop(actor));
     if (step?.failure && !this.isMuted) return;
     const run = () => {

@@ -107,6 +107,7 @@ export class PureSystem extends TreeSystem {
   declare driver: Driver;
   declare readonly scheduler: PureScheduler;
   override readonly Actor = PureActor;
+  override readonly _clock = { setTimeout: () => 0, clearTimeout() {} };
 
   /** `outerActor` answers `get` for an id that no running actor has. */
   constructor(outerActor?: (systemId: string) => object | undefined) {

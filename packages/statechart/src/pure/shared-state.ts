@@ -1,6 +1,6 @@
 import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import type { InternedTransitions } from '../guards/outcomes.ts';
-import type { ActorSteps } from '../tree/actor.ts';
+import type { ActorSteps } from '../tree/driver.ts';
 import type { TreeSystem } from '../tree/system.ts';
 import type { WholeAppOptions } from './open-world.ts';
 import type { ErrorLocation } from './record.ts';

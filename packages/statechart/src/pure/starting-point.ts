@@ -1,7 +1,7 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, StateValue } from 'xstate';
 import { pathOf } from '../actors/stand-ins.ts';
 import { rebuildMachine } from '../chart/rebuild.ts';
-import type { ActorSteps } from '../tree/actor.ts';
+import type { ActorSteps } from '../tree/driver.ts';
 
 /** The state in which a machine starts in place of its initial one, as plain data. */
 export interface StartingPoint {

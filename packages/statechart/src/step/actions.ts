@@ -1,12 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { type ActionRule, applyRuleEffects, type EffectExecutor } from '../authoring/rules.ts';
-import {
-  type ActionSource,
-  type ChartFunction,
-  type GuardSource,
-  implementationsOf,
-  type MachineImplementations,
-} from '../chart/nodes.ts';
+import { type ActionSource, type ChartFunction, type GuardSource, implementationsOf } from '../chart/nodes.ts';
 import type { LiveActors } from './actors.ts';
 import {
   mergeIntoContext,
@@ -38,9 +32,8 @@ const NO_SOURCES: readonly ActionSource[] = [];
 
 /** Compiles the actions of one machine. Actions that involve other actors are supported only in a live actor. */
 export class ActionCompiler {
-  readonly #machineId: string;
   readonly #actors: LiveActors | undefined;
-  readonly #implementations: MachineImplementations;
+  readonly #machine: AnyStateMachine;
   readonly #guards = new Map<string, CompiledGuard>();
   readonly #named = new Map<string, ActionInstruction>();
   readonly #enqueue = this.#createEnqueue();
@@ -55,16 +48,22 @@ export class ActionCompiler {
   };
 
   constructor(machine: AnyStateMachine, actors: LiveActors | undefined) {
-    this.#machineId = machine.id;
     this.#actors = actors;
-    this.#implementations = implementationsOf(machine);
+    this.#machine = machine;
   }
 
   /** @throws SynodError `COMPILE_UNSUPPORTED`, naming `place`, for an action that needs other actors. */
   compile(source: ActionSource, place: string): ActionInstruction {
     if (typeof source === 'function') return { action: this.#action(source, source, place), params: undefined };
     const name = typeof source === 'string' ? source : source.type;
-    const action = this.#action(source, this.#implementations.actions[name], place);
+    let known = implementationsOf(this.#machine).actions[name];
+    let compiled = this.#action(source, known, place);
+    // As in XState, a name is looked up at each use, because a test may put a mock in its place.
+    const action: CompiledAction = (frame, params) => {
+      const current = implementationsOf(this.#machine).actions[name];
+      if (current !== known) [known, compiled] = [current, this.#action(source, current, place)];
+      compiled(frame, params);
+    };
     const params = typeof source === 'string' ? undefined : source.params;
     return typeof params === 'function'
       ? { action, params: undefined, computeParams: params as (args: object) => unknown }
@@ -72,7 +71,7 @@ export class ActionCompiler {
   }
 
   #action(source: ActionSource, code: ChartFunction | undefined, place: string): CompiledAction {
-    const id = this.#machineId;
+    const id = this.#machine.id;
     const actors = this.#actors;
     if (!code || !('resolve' in code)) {
       const type =
@@ -123,7 +122,7 @@ export class ActionCompiler {
   spawn(frame: MacrostepFrame, place = 'an assign()'): SpawnFunction {
     if (this.#actors) return this.#actors.spawnFunctionOf(frame);
     return () => {
-      throw compileUnsupportedError(this.#machineId, 'spawn', place);
+      throw compileUnsupportedError(this.#machine.id, 'spawn', place);
     };
   }
 
@@ -149,10 +148,10 @@ export class ActionCompiler {
   }
 
   #guard(source: NonNullable<GuardSource>): CompiledGuard {
-    if (typeof source !== 'string') return compileGuard(source, this.#implementations);
+    if (typeof source !== 'string') return compileGuard(source, this.#machine);
     let guard = this.#guards.get(source);
     if (!guard) {
-      guard = compileGuard(source, this.#implementations);
+      guard = compileGuard(source, this.#machine);
       this.#guards.set(source, guard);
     }
     return guard;
@@ -175,7 +174,7 @@ export class ActionCompiler {
       (construct: keyof LiveActors['actionCreators']) =>
       (...args: unknown[]): void => {
         const actors = this.#actors;
-        if (!actors) throw compileUnsupportedError(this.#machineId, construct, 'an enqueueActions()');
+        if (!actors) throw compileUnsupportedError(this.#machine.id, construct, 'an enqueueActions()');
         const code = actors.actionCreators[construct](...args);
         push((frame) => this.#perform(frame, actors.resolveBuiltInAction(frame, code, undefined)));
       };

@@ -4,7 +4,6 @@ import { type Dialect, dialectOf, type MachineClass, machineClassOf } from '../c
 import {
   type ActionSource,
   type GuardSource,
-  implementationsOf,
   rootStateOf,
   type StateNode,
   type TransitionNode,
@@ -69,9 +68,9 @@ export class CompiledChart {
     }
   }
 
-  /** XState's own function, which a wrapper of the machine may have replaced for the moment. */
+  /** XState's own function. The machine may have the app's in its place. */
   get restoreSnapshot(): AnyStateMachine['restoreSnapshot'] {
-    return Object.getPrototypeOf(this.machine.root.machine).restoreSnapshot.bind(this.machine);
+    return machineClassOf(this.machine).prototype.restoreSnapshot.bind(this.machine);
   }
 
   state(node: StateNode): CompiledState {
@@ -124,7 +123,7 @@ export class CompiledChart {
   }
 
   #guard(source: GuardSource): CompiledGuard | undefined {
-    return source ? compileGuard(source, implementationsOf(this.machine)) : undefined;
+    return source ? compileGuard(source, this.machine) : undefined;
   }
 }
 

@@ -11,8 +11,8 @@ import type { AnyActorLogic, AnyActorRef, AnyActorScope, EventObject, Observer, 
 import type { StepWrapper } from '../actors/actor-hooks.ts';
 import { toObserver } from '../base/xstate.ts';
 import type { StepListener } from '../guards/guard-hooks.ts';
+import type { ActorSteps, CalledAction, Clock, System } from './driver.ts';
 import { Subscribers } from './subscribers.ts';
-import type { TreeSystem } from './system.ts';
 
 /** Values of `_processingStatus`. */
 export const NOT_STARTED = 0;
@@ -34,11 +34,6 @@ export interface ActorOptions {
   owner?: string;
 }
 
-/** The functions that compute the snapshots of an actor, and start its effects or its children. */
-export type ActorSteps = Pick<AnyActorLogic, 'transition' | 'getInitialSnapshot' | 'restoreSnapshot' | 'start'>;
-
-export type CalledAction = Parameters<AnyActorScope['actionExecutor']>[0];
-
 type AnySnapshot = Snapshot<unknown>;
 
 /** An `id` from XState's own counter begins with `x:`. */
@@ -53,7 +48,7 @@ export class TreeActor {
   readonly src: string | AnyActorLogic;
   readonly options: ActorOptions;
   systemId: string | undefined;
-  system: TreeSystem;
+  system: System<TreeActor, ActorOptions>;
   readonly ref: TreeActor = this;
   readonly _parent: TreeActor | undefined;
   /** XState's `getPersistedSnapshot` reads these two. Its later versions read `systemId` in place of the first. */
@@ -76,7 +71,7 @@ export class TreeActor {
   guardListeners: Set<StepListener> | undefined;
   stepWrapper: StepWrapper | undefined;
 
-  constructor(logic: AnyActorLogic, options: ActorOptions, system: TreeSystem) {
+  constructor(logic: AnyActorLogic, options: ActorOptions, system: System<TreeActor, ActorOptions>) {
     this.logic = this.steps = logic;
     this.sessionId = system._bookId();
     this.id = options.id ?? this.sessionId;
@@ -98,13 +93,17 @@ export class TreeActor {
    * Takes over an actor that XState is constructing within a tree. That happens if the app's own logic lets XState
    * take the steps of a machine, or calls `createActor` with a `parent`.
    */
-  static adopt(ref: object, { Actor }: TreeSystem): TreeActor {
+  static adopt(ref: object, Actor: typeof TreeActor): TreeActor {
     if (ref instanceof TreeActor) return ref;
     const actor: TreeActor = Object.setPrototypeOf(ref, Actor.prototype);
     return Object.assign(actor, { _actorScope: scopeOf(actor), isOpen: false, guardListeners: undefined });
   }
 
   // --- XState's interface of an actor --------------------------------------------------------------------------------
+
+  get clock(): Clock {
+    return this.system._clock;
+  }
 
   send(event: EventObject): void {
     this.system._relay(undefined, this, event);

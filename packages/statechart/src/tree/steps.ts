@@ -2,7 +2,7 @@
 // to see its assignments, guards and delays.
 
 import type { AnyActorLogic, AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { isAdapted } from '../actors/plain-actor.ts';
+import { isXStatesStep, STEP_FUNCTIONS } from '../actors/own-steps.ts';
 import { describeReturnedAction, isReturnedAction } from '../authoring/returned-action.ts';
 import { synchronous } from '../authoring/returned-promise.ts';
 import { SynodError } from '../base/errors.ts';
@@ -13,9 +13,10 @@ import { ConfigurationCache } from '../step/configurations.ts';
 import type { MergesContexts } from '../step/contexts.ts';
 import { Macrostep } from '../step/macrostep.ts';
 import { logicNamed, TREE_ACTORS } from './actions.ts';
-import { type ActorOptions, type ActorSteps, asRef, type TreeActor } from './actor.ts';
+import { type ActorOptions, asRef, type TreeActor } from './actor.ts';
+import type { ActorSteps, ContextOwner } from './driver.ts';
 import { traceGuards } from './guard-trace.ts';
-import type { ContextOwner, TreeSystem } from './system.ts';
+import type { TreeSystem } from './system.ts';
 
 const keeperOf = (scope: AnyActorScope | undefined): ContextOwner | undefined =>
   (scope?.system as unknown as TreeSystem | undefined)?.driver.keeper;
@@ -89,12 +90,12 @@ export function compiledSteps(machine: AnyStateMachine, contexts = CONTEXTS): Ac
  */
 function wrappedSteps(wrapper: AnyStateMachine, machine: AnyStateMachine): ActorSteps {
   const through = (name: keyof ActorSteps) => {
-    const compiled = stepsOf(machine)[name] as (...args: unknown[]) => unknown;
-    if (wrapper[name] === machine[name]) return compiled;
+    const step = stepsOf(machine)[name] as (...args: unknown[]) => unknown;
+    if (wrapper[name] === machine[name]) return step;
     return (...args: unknown[]) => {
       const restore = replaceProperty(machine, name, (...own: unknown[]) => {
         restore();
-        return compiled(...own);
+        return step(...own);
       });
       try {
         return Reflect.apply(wrapper[name], wrapper, args);
@@ -103,19 +104,22 @@ function wrappedSteps(wrapper: AnyStateMachine, machine: AnyStateMachine): Actor
       }
     };
   };
-  const names = ['transition', 'getInitialSnapshot', 'restoreSnapshot', 'start'] as const;
-  return Object.fromEntries(names.map((name) => [name, through(name)])) as unknown as ActorSteps;
+  return Object.fromEntries(STEP_FUNCTIONS.map((name) => [name, through(name)])) as unknown as ActorSteps;
 }
 
-const known = new WeakMap<AnyActorLogic, ActorSteps>();
+const compiled = new WeakMap<AnyStateMachine, ActorSteps>();
 
-/** Any logic but a machine takes its own steps, and so does the machine of a protocol. */
+/** Any logic but a machine takes its own steps. A machine keeps each function that the app has replaced. */
 export function stepsOf(logic: AnyActorLogic): ActorSteps {
-  let steps = known.get(logic);
-  if (steps) return steps;
-  if (!isMachine(logic) || isAdapted(logic)) return logic;
+  if (!isMachine(logic)) return logic;
   const { machine } = logic.root;
-  steps = machine === logic ? compiledSteps(machine) : wrappedSteps(logic, machine);
-  known.set(logic, steps);
+  if (machine !== logic) return wrappedSteps(logic, machine);
+  let steps = compiled.get(machine);
+  if (!steps) {
+    steps = compiledSteps(machine);
+    compiled.set(machine, steps);
+  }
+  for (const name of STEP_FUNCTIONS)
+    if (!isXStatesStep(machine, name)) steps = { ...steps, [name]: machine[name].bind(machine) };
   return steps;
 }

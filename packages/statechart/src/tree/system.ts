@@ -1,76 +1,19 @@
-import type {
-  AnyActorLogic,
-  AnyStateMachine,
-  EventObject,
-  InspectionEvent,
-  Observer,
-  Snapshot,
-  Subscription,
-} from 'xstate';
+import type { AnyActorLogic, EventObject, InspectionEvent, Observer, Subscription } from 'xstate';
 import { toObserver } from '../base/xstate.ts';
-import { type ActorOptions, type ActorSteps, type CalledAction, newSessionId, TreeActor } from './actor.ts';
+import { type ActorOptions, newSessionId, TreeActor } from './actor.ts';
+import type { Clock, Delivery, Driver, Scheduler } from './driver.ts';
 
-/** An event on its way to an actor. It has no `source` if it comes from outside the tree. */
-export interface ActorDelivery {
-  readonly source: TreeActor | undefined;
-  readonly target: TreeActor;
-  readonly event: EventObject;
-}
+export type ActorDelivery = Delivery<TreeActor>;
+export type TreeDriver = Driver<TreeActor>;
+export type TreeScheduler<TTiming extends { readonly delayMs: number } = { readonly delayMs: number }> = Scheduler<
+  TreeActor,
+  TTiming
+>;
 
-/** Watches the contexts of a tree that is stored. Such a tree also refuses promises in the place of results. */
-export interface ContextOwner {
-  /** Returns a copy of an initial context. */
-  adopt<T>(context: T): T;
-  /** Receives the new context of an `assign`, before the next action can change it in place. */
-  assigned(before: object, context: object): void;
-  /** Called after a function that may have changed a context in place. */
-  noteCode(): void;
-}
-
-/**
- * Decides what the actors of a tree do, and when. Each `on…` stands before one method of `TreeActor`, which the driver
- * calls at once, later, or never.
- */
-export interface TreeDriver {
-  readonly keeper: ContextOwner | undefined;
-  /** A new actor has no snapshot yet. */
-  onCreate(actor: TreeActor): void;
-  stepsOf(actor: TreeActor): ActorSteps;
-  /** A new actor that is not restored has its first snapshot. */
-  onInitialised(actor: TreeActor): void;
-  /** Stands before `begin`. */
-  onStart(actor: TreeActor): void;
-  /** Stands before `receive`. The target may belong to another system. */
-  onRelay(delivery: ActorDelivery): void;
-  /** Stands before `update`. */
-  onUpdate(actor: TreeActor, snapshot: Snapshot<unknown>, event: EventObject): void;
-  /** Stands before `fail`. */
-  onError(actor: TreeActor, error: unknown): void;
-  /** Stands before `halt`. */
-  onStop(actor: TreeActor): void;
-  /** Stands before the `emit` of the actor's subscribers. */
-  onEmit(actor: TreeActor, event: EventObject): void;
-  /** Called at the place of a custom action in its macrostep. The result runs when XState would run the action.
-   * An action that has no implementation lacks `exec`. */
-  prepareAction(actor: TreeActor, action: CalledAction): () => void;
-  onInspection(event: InspectionEvent): void;
-  /** Receives the arguments of XState's `log`. */
-  onLog(values: readonly unknown[]): void;
-}
-
-/** Holds the timers of a tree. `TTiming` describes when one is due. */
-export interface TreeScheduler<TTiming extends { readonly delayMs: number } = { readonly delayMs: number }> {
-  /** Computes the `delay` of an action. `args` are for a function. Undefined means that the event is not delayed. */
-  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[], isAfter: boolean): TTiming | undefined;
-  /** Sets a timer after its macrostep. `context` is the one for which its timing was computed. */
-  start(delivery: ActorDelivery, timing: TTiming, id: string | undefined, context: unknown): void;
-  /** As `start`, for a delay that XState has computed. */
-  schedule(source: TreeActor, target: TreeActor, event: EventObject, delayMs: number, id?: string): void;
-  cancel(source: TreeActor, id: string): void;
-  cancelAll(source: TreeActor): void;
-  /** The result of `system.getSnapshot()`. */
-  getSnapshot(): object;
-}
+const REAL_CLOCK: Clock = {
+  setTimeout: (callback, ms) => setTimeout(callback, ms),
+  clearTimeout: (id) => clearTimeout(id),
+};
 
 type Inspector = Observer<InspectionEvent>;
 
@@ -86,6 +29,8 @@ export class TreeSystem {
   // The app's code may take these from the system, as in `({ system: { get } }) => …`.
   readonly get = (systemId: string): TreeActor | undefined => this.named.get(systemId);
   readonly getAll = (): Record<string, TreeActor> => Object.fromEntries(this.named);
+  /** The app's code may set timers of its own with it. The tree does not use it. */
+  readonly _clock: Clock = REAL_CLOCK;
   readonly _logger = (...values: unknown[]): void => this.driver.onLog(values);
 
   constructor(driver: TreeDriver, scheduler: TreeScheduler) {
@@ -134,7 +79,7 @@ export class TreeSystem {
   }
 
   _sendInspectionEvent(event: { type: string; actorRef: object; [field: string]: unknown }): void {
-    if (event.type === '@xstate.actor') this.driver.onCreate(TreeActor.adopt(event.actorRef, this));
+    if (event.type === '@xstate.actor') this.driver.onCreate(TreeActor.adopt(event.actorRef, this.Actor));
     event.rootId = this.rootId;
     this.driver.onInspection(event as unknown as InspectionEvent);
     if (this.inspectors.length > 0)
