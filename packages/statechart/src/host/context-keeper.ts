@@ -1,8 +1,8 @@
 // A stored context must equal what a restart would load, although an `assign` may change its objects in place.
 //
-// So the keeper knows every object of the contexts, and what each held. After `assign({ items: DEFAULT_ITEMS })`, it puts
-// a copy in place of the app's constant. After `context.items.push(item)`, it finds the list changed at the end of the
-// step: the step must then be stored, and an undo gives the list its earlier items.
+// So the keeper knows every object of the contexts, and what each held. After `assign({ items: DEFAULT_ITEMS })`, it
+// puts a copy in place of the app's constant. After `context.items.push(item)`, it finds the list changed at the end
+// of the step: the step must then be stored, and an undo gives the list its earlier items.
 
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { SynodError } from '../base/errors.ts';

@@ -1,7 +1,7 @@
 // The timers of a hosted machine are data, so that they can be stored and undone. The host sets the real ones.
 //
-// If a step leaves a state with `after`, its timer leaves the list at once, so the saved record lacks it. The real timer
-// is cancelled only when the step is kept, because an undo puts the timer back with its original time.
+// If a step leaves a state with `after`, its timer leaves the list at once, so the saved record lacks it. The real
+// timer is cancelled only when the step is kept, because an undo puts the timer back with its original time.
 
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { withWallClock } from '../ambient/wall-clock.ts';

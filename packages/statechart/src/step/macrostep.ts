@@ -1,8 +1,8 @@
 // XState works out anew for each event which states to exit and enter. That depends only on the active states and the
 // chosen transitions, so a macrostep looks it up as a plan: a list of instructions, and the next active states.
 //
-// For `PAY` in `cart`, it evaluates the guards of that event's candidates, and runs the plan of the first one that passes.
-// It then does the same for `always` transitions and raised events, until none is left.
+// For `PAY` in `cart`, it evaluates the guards of that event's candidates, and runs the plan of the first one that
+// passes. It then does the same for `always` transitions and raised events, until none is left.
 
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { Effect } from '../authoring/effects.ts';
