@@ -4,6 +4,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { processWide } from '../base/copies.ts';
 import { machineClassOf } from '../chart/dialect.ts';
+import { isMachine } from '../chart/functions.ts';
 
 export const STEP_FUNCTIONS = ['transition', 'getInitialSnapshot', 'restoreSnapshot', 'start'] as const;
 
@@ -23,8 +24,8 @@ export function isXStatesStep(machine: AnyStateMachine, name: StepFunction): boo
   return isOwn;
 }
 
-/** Replaces a function of a machine by one that only observes it. Returns false if the machine is frozen. */
-export function observeSteps(machine: AnyStateMachine, name: StepFunction, observer: object): boolean {
-  if (isXStatesStep(machine, name)) skippable.add(observer);
-  return Reflect.defineProperty(machine, name, { value: observer, writable: true, configurable: true });
+/** Replaces a function of a logic by one that only observes it. Returns false if the logic is frozen. */
+export function observeSteps(logic: object, name: StepFunction, observer: object): boolean {
+  if (isMachine(logic) && isXStatesStep(logic, name)) skippable.add(observer);
+  return Reflect.defineProperty(logic, name, { value: observer, writable: true, configurable: true });
 }
