@@ -5,7 +5,7 @@ import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
 import pg from 'pg';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { DecisionStore, NewRecord } from '../src/decisions.ts';
-import { postgresDecisions, postgresResource, transactions } from '../src/index.ts';
+import { outsideTransaction, postgresDecisions, postgresResource, transactions } from '../src/index.ts';
 import type { TransactionsOptions } from '../src/types.ts';
 import { ADD, sharedDatabase } from './postgres-support.ts';
 
@@ -271,7 +271,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       const { id } = await (await start({ pool })).add('taken');
       const system = await new MemoryNodes({}).start('a', {});
       onTestFinished(() => system.kill());
-      const bound = () => db.sql("SELECT id FROM synod_transactions.keys WHERE key LIKE '%later'");
+      const bound = () =>
+        outsideTransaction(() => db.sql("SELECT id FROM synod_transactions.keys WHERE key LIKE '%later'"));
       const resources = {
         first: postgresResource(poolWith(), async () => void (await expect.poll(bound, PATIENT).toHaveLength(2))),
         second: postgresResource(pool, (client) => client.query(ADD).then(() => true)),
