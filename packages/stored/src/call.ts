@@ -49,6 +49,7 @@ export class Call implements EffectListener {
   #ownStep: Step | undefined;
   /** The error of an action of that step, until the caller has got it. */
   #failure: SynodError | undefined;
+  #isDeferred = false;
   #steps = 0;
   #dueSteps = 0;
   #sentEvents = 0;
@@ -79,6 +80,7 @@ export class Call implements EffectListener {
   /** Takes the caller's step, and runs or defers its effects. */
   async perform(task: Task, { rows, defer }: CallOptions): Promise<StoredResult> {
     this.#task = task;
+    this.#isDeferred = !!defer;
     let step: Step;
     try {
       step = await (defer ? this.#commitAndDefer(task, rows, defer) : this.#enqueue(() => this.#take(task)));
@@ -150,7 +152,8 @@ export class Call implements EffectListener {
     const isOwn = step === this.#ownStep;
     const key = isOwn && !step.isRepeat && this.#task?.kind === 'event' ? this.#task.key : undefined;
     if (isOwn) this.#failure = error;
-    else this.report(error);
+    // An app need not wait for deferred effects, which end only with their promises.
+    if (!isOwn || this.#isDeferred) this.report(error);
     if (key === undefined && failure.skipped.length === 0) return;
     if (this.#amendments.push({ ...failure, key, code: error.code }) === 1) this.#follow({ kind: 'wake' });
   }
@@ -168,8 +171,8 @@ export class Call implements EffectListener {
         this.#failure = undefined;
         if (failure) throw failure;
       });
-      // The app need not wait for its effects, so `onError` gets the failure too, and the rejection counts as handled.
-      ended.catch((error: unknown) => this.report(error));
+      // `onError` has got the failure, so the rejection counts as handled.
+      ended.catch(() => {});
       return ended;
     };
     const commit = () => this.#commit(task, rows ?? undefined).finally(() => void defer(effects));

@@ -426,3 +426,34 @@ describe('a promise', () => {
     expect(shown).not.toContain('made-up');
   });
 });
+
+it('reports the failure of a deferred action at once, although a promise of its step still runs', async () => {
+  const table = new Table();
+  const result = Promise.withResolvers();
+  const child = createMachine({ on: { ASK: { actions: sendParent({ type: 'ANSWER' }) } } });
+  const machine = createMachine(
+    {
+      invoke: { id: 'child', src: 'child' },
+      initial: 'idle',
+      states: {
+        idle: { on: { GO: 'busy' } },
+        busy: {
+          invoke: { src: 'work' },
+          initial: 'asking',
+          states: { asking: { entry: sendTo('child', { type: 'ASK' }) } },
+          on: { ANSWER: { actions: () => JSON.parse('planted') } },
+        },
+      },
+    },
+    { actors: { child, work: fromPromise(() => result.promise) } },
+  );
+  const stored = table.open(machine);
+  await stored.create('1');
+  const deferred: (() => Promise<void>)[] = [];
+  await stored.send('1', { type: 'GO' }, { defer: (effects) => deferred.push(effects) });
+  const ended = Promise.all(deferred.map((effects) => effects()));
+  await expect.poll(() => table.errors).toMatchObject([{ code: 'ACTION_FAILED' }]);
+  result.resolve(undefined);
+  await expect(ended).rejects.toMatchObject({ code: 'ACTION_FAILED' });
+  expect(table.errors).toHaveLength(1);
+});
