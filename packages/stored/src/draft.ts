@@ -125,8 +125,9 @@ export class Draft implements ActorHost {
     return this.#effects.length > 0;
   }
 
-  /** The timers that have not failed, the earliest first. */
+  /** The timers that have not failed, the earliest first. Those that outlast their machine never fire. */
   get timers(): HostedTimer[] {
+    if (this.live.snapshot.status !== 'active') return [];
     return this.work.withoutFailed(this.live.timers).sort((a, b) => a.dueAt - b.dueAt);
   }
 

@@ -457,3 +457,16 @@ it('reports the failure of a deferred action at once, although a promise of its 
   await expect(ended).rejects.toMatchObject({ code: 'ACTION_FAILED' });
   expect(table.errors).toHaveLength(1);
 });
+
+it('saves nothing for a timer that has outlasted its machine', async () => {
+  const table = new Table();
+  // XState cannot cancel a timer once another has taken its id.
+  const later = raise({ type: 'LATER' }, { id: 'same', delay: 10 });
+  const states = { open: { entry: [later, later], on: { END: 'ended' } }, ended: { type: 'final' } };
+  const stored = table.open(createMachine({ initial: 'open', states } as never));
+  await stored.create('1');
+  await stored.send('1', { type: 'END' });
+  table.now += 20;
+  await stored.wake('1');
+  expect(table.changes).toHaveLength(2);
+});
