@@ -70,7 +70,7 @@ const TICKETED = ['session.Data', 'session.Probe', 'session.Close'] as const;
 function acknowledge(receiver: ReceiverContext, gapIn?: number) {
   const { peer, ticket, received, window, isFull, edition, credits } = receiver;
   const limit = isFull ? received : received + window;
-  // What is sent again while the host lacks room would be turned away again.
+  // A message that is sent again while the host lacks room would be turned away again.
   const gap = gapIn !== undefined && !isFull && { gapIn };
   const message = {
     type: 'session.Ack',

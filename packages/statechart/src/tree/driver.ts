@@ -1,4 +1,4 @@
-// What an actor of a tree needs from the code around it. `Actor` stands for `TreeActor`, which imports this file.
+// The interfaces between an actor and the code that runs its tree. `Actor` is `TreeActor`, which imports this file.
 
 import type { AnyActorLogic, AnyActorScope, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 
